@@ -5,14 +5,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.JwtEncoder;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
@@ -46,8 +45,7 @@ public class AccessResource {
     /** Stands for `{{subject()}}` of a user that has no valid JWT. */
     private static final String NO_KEY = "U" + "A".repeat(55);
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final UserKeys keys;
     private final GroupRepository groups;
     private final AccountRepository accounts;
@@ -57,8 +55,7 @@ public class AccessResource {
     private final NodeQuestions nodes;
 
     AccessResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             UserKeys keys,
             GroupRepository groups,
             AccountRepository accounts,
@@ -66,8 +63,7 @@ public class AccessResource {
             AccountViews views,
             GroupScopes scopes,
             NodeQuestions nodes) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.keys = keys;
         this.groups = groups;
         this.accounts = accounts;
@@ -149,7 +145,7 @@ public class AccessResource {
                     @Doc(value = "With wildcards only for `subscribe`.", maxLength = 255, required = true)
                     String subject,
             @QueryParam("queue") @Doc(value = "The queue group of a subscription.", maxLength = 255) String queue) {
-        Facts facts = tenancy.onResource(request.principal(), user, scope -> facts(scope, user));
+        Facts facts = caller.onResource(user, scope -> facts(scope, user));
         ObjectNode question =
                 question(action, subject == null ? "" : subject.strip(), queue == null ? "" : queue.strip());
         UserKeys.Login login = facts.login();

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.activity.edge;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -10,17 +11,14 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.credential.SiteUsers;
 import io.penstock.controlplane.streams.stream.ExternalSources;
 import io.penstock.controlplane.tenants.account.AccountAccess;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -52,8 +50,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class EdgeSiteResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountAccess access;
     private final EdgeSiteRepository rows;
     private final EdgeSites sites;
@@ -66,8 +63,7 @@ public class EdgeSiteResource {
 
     @Inject
     EdgeSiteResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountAccess access,
             EdgeSiteRepository rows,
             EdgeSites sites,
@@ -77,8 +73,7 @@ public class EdgeSiteResource {
             ExternalSources sources,
             Commands commands,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.access = access;
         this.rows = rows;
         this.sites = sites;
@@ -204,7 +199,7 @@ public class EdgeSiteResource {
     @Path("/edge-sites/{site}")
     @Endpoint(id = "getEdgeSite", summary = "Read an edge site with its configuration")
     public RestResponse<SiteViews.EdgeSite> get(@PathParam("site") String id) {
-        return Etags.ok(on(id, scope -> views.site(scope, sites.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> views.site(scope, sites.get(scope, id))));
     }
 
     @GET
@@ -212,7 +207,7 @@ public class EdgeSiteResource {
     @Path("/edge-sites/{site}/status")
     @Endpoint(id = "getEdgeSiteStatus", summary = "Read the state, round trip, reconnects and lag of an edge site")
     public SiteStatuses.Status status(@PathParam("site") String id) {
-        EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
+        EdgeSiteEntity site = caller.onResource(id, scope -> sites.get(scope, id));
         return statuses.of(List.of(site)).getFirst();
     }
 
@@ -251,10 +246,10 @@ public class EdgeSiteResource {
             EdgeSiteEntity site = sites.get(scope, id);
             return sites.update(scope, site, new EdgeSitePatch(null, null, withStream(site, form)), false);
         };
-        EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
+        EdgeSiteEntity site = caller.onResource(id, scope -> sites.get(scope, id));
         withStream(site, form);
         if (!Names.isBrokerName(stream)) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "stream", "pattern", Names.BROKER_RULE);
+            throw ProblemException.invalid("stream", "pattern", Names.BROKER_RULE);
         }
         String prefix = SiteFiles.apiPrefix(site.domain);
         return commands.of(() -> {
@@ -291,7 +286,7 @@ public class EdgeSiteResource {
             dryRun = true)
     public RestResponse<Object> stopCollecting(
             @PathParam("site") String id, @PathParam("edge_stream") @Doc(maxLength = 255) String name) {
-        EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
+        EdgeSiteEntity site = caller.onResource(id, scope -> sites.get(scope, id));
         String prefix = SiteFiles.apiPrefix(site.domain);
         return commands.staged(() -> commands.inTransaction(
                         id, dropStream(site, name, sources.remove(site.accountId, prefix, name::equals, false))))
@@ -334,7 +329,7 @@ public class EdgeSiteResource {
                                     "Also takes the site's sources from the streams that collect from it. Needs `streams:write`.",
                             byDefault = "false")
                     boolean removeSources) {
-        SiteViews.EdgeSite site = on(id, scope -> {
+        SiteViews.EdgeSite site = caller.onResource(id, scope -> {
             EdgeSiteEntity row = sites.current(scope, id, ifMatch);
             return views.site(removeSources ? scope.require(Permission.STREAMS_WRITE) : scope, row);
         });
@@ -353,9 +348,5 @@ public class EdgeSiteResource {
                             .warning("The site's credentials are revoked. What it has not sent yet stays at the site.");
                 })
                 .noContent();
-    }
-
-    private <T> T on(String id, Function<Scope, T> work) {
-        return tenancy.onResource(request.principal(), id, work);
     }
 }

@@ -134,8 +134,7 @@ class EdgeSites {
                 || name.length() > MAX_NAME
                 || !Names.isWellFormed(name)
                 || name.matches("(?s).*\\p{Cc}.*")) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "name", "value", "1 to " + MAX_NAME + " characters on one line");
+            throw ProblemException.invalid("name", "1 to " + MAX_NAME + " characters on one line");
         }
         return name;
     }
@@ -165,11 +164,7 @@ class EdgeSites {
     private String region(AccountEntity account, String given) {
         List<String> open = Regions.names(regions.open(account.homeRegion, account.otherRegions));
         if (given != null && !open.contains(given)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "region",
-                    "value",
-                    "one of the account's regions: " + String.join(", ", open));
+            throw ProblemException.invalid("region", "one of the account's regions: " + String.join(", ", open));
         }
         return given;
     }

@@ -1,11 +1,11 @@
 package io.penstock.controlplane.activity.edge;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -88,9 +88,5 @@ public record EdgeStream(
                 .ifPresent(other -> {
                     throw invalid(field, subject + " overlaps " + other + ", and only one stream can store a subject");
                 });
-    }
-
-    private static ProblemException invalid(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "value", reason);
     }
 }

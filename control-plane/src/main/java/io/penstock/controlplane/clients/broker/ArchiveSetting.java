@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.protocol.jetstream.ArchivePolicy;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -79,8 +78,7 @@ public enum ArchiveSetting {
     private void write(ObjectNode config, long value) {
         config.withObjectProperty("metadata").put(key, this == AFTER ? Durations.format(value) : Long.toString(value));
         if (read(config).isEmpty()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "range", expected + ", or null to turn it off");
+            throw ProblemException.invalid(field, "range", expected + ", or null to turn it off");
         }
     }
 

@@ -2,7 +2,6 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 
 /** Settings that the control plane keeps in a stream's metadata for the broker to enforce. The API hides their keys. Pure. */
@@ -62,11 +61,8 @@ public enum MetadataFlag {
 
     static void refuseKey(JsonNode body, String key, String apiField) {
         if (body.path("metadata").has(key)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "metadata",
-                    "reserved",
-                    "the key " + key + " is reserved; set " + apiField + " instead");
+            throw ProblemException.invalid(
+                    "metadata", "reserved", "the key " + key + " is reserved; set " + apiField + " instead");
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @ApplicationScoped
 public class Commands {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final DryRuns dryRuns;
     private final Idempotency idempotency;
     private final Audit audit;
@@ -30,13 +30,13 @@ public class Commands {
 
     Commands(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             DryRuns dryRuns,
             Idempotency idempotency,
             Audit audit,
             BrokerAudit brokerAudit) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.dryRuns = dryRuns;
         this.idempotency = idempotency;
         this.audit = audit;
@@ -66,7 +66,7 @@ public class Commands {
         if (request.dryRun()) {
             throw new IllegalStateException("a dry run must not commit");
         }
-        return tenancy.onResource(request.principal(), id, scope -> {
+        return caller.onResource(id, scope -> {
             // What an earlier step did must be recorded, even if the caller has lost the permission since.
             Outcome<T> outcome = work.apply(attempt.begun() ? scope : request.authorize(scope));
             outcome.events().forEach(event -> audit.success(scope, event.action(), event.resource(), event.details()));

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.List;
@@ -25,8 +24,7 @@ public record DryRun(
     /** For dry runs, which do not reach the same check in account-service. The key may be null. */
     public static void requireKey(KeyType type, String field, String publicKey) {
         if (publicKey != null && !NKeys.isPublicKey(type, publicKey)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "checksum", "the key's checksum is wrong; copy it again");
+            throw ProblemException.invalid(field, "checksum", "the key's checksum is wrong; copy it again");
         }
     }
 }

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.function.Function;
@@ -20,13 +18,11 @@ class DryRuns {
     /** Fields that tell when and not what. */
     private static final List<String> NOISE = List.of("etag", "updated_at", "sync", "usage");
 
-    private final Tenancy tenancy;
-    private final RequestInfo request;
+    private final Caller caller;
     private final ObjectMapper json;
 
-    DryRuns(Tenancy tenancy, RequestInfo request, ObjectMapper json) {
-        this.tenancy = tenancy;
-        this.request = request;
+    DryRuns(Caller caller, ObjectMapper json) {
+        this.caller = caller;
         this.json = json;
     }
 
@@ -44,7 +40,7 @@ class DryRuns {
     /** Runs the change on the object `id` and takes it back. */
     DryRun of(String id, Function<Scope, ? extends Outcome<?>> work) {
         try {
-            return tenancy.onResource(request.principal(), id, scope -> {
+            return caller.onResource(id, scope -> {
                 throw new Undone(work.apply(scope));
             });
         } catch (Undone undone) {

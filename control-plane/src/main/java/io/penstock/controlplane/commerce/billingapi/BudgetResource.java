@@ -2,19 +2,17 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -44,15 +42,13 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class BudgetResource {
     private final TenantBilling billing;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ProjectRepository projects;
-    private final RequestInfo request;
 
-    BudgetResource(TenantBilling billing, Tenancy tenancy, ProjectRepository projects, RequestInfo request) {
+    BudgetResource(TenantBilling billing, Caller caller, ProjectRepository projects) {
         this.billing = billing;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.projects = projects;
-        this.request = request;
     }
 
     /** The whole budget. Billing checks the values. */
@@ -159,13 +155,10 @@ public class BudgetResource {
     }
 
     private void requireOwnProject(String org, String project) {
-        long found = tenancy.onOrganization(
-                request.principal(),
-                org,
-                scope -> projects.count("orgId = ?1 and id = ?2 and deletedAt is null", scope.orgId(), project));
+        long found = caller.onOrganization(
+                org, scope -> projects.count("orgId = ?1 and id = ?2 and deletedAt is null", scope.orgId(), project));
         if (found == 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "project_id", "exists", "the organisation has no such project");
+            throw ProblemException.invalid("project_id", "exists", "the organisation has no such project");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Param;
@@ -9,7 +10,6 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -40,7 +40,7 @@ public class SubscriptionResource {
     private final Forwarding forwarding;
     private final UseReports reports;
     private final PlanFitting fitting;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final RequestInfo request;
 
     SubscriptionResource(
@@ -48,13 +48,13 @@ public class SubscriptionResource {
             Forwarding forwarding,
             UseReports reports,
             PlanFitting fitting,
-            Tenancy tenancy,
+            Caller caller,
             RequestInfo request) {
         this.billing = billing;
         this.forwarding = forwarding;
         this.reports = reports;
         this.fitting = fitting;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.request = request;
     }
 
@@ -115,14 +115,14 @@ public class SubscriptionResource {
                 (ObjectNode) forwarding.readJson(TenantBilling.path(org, "subscription", "preview"), query);
         List<PlanFitting.AccountLimitChange> changes = outlook.filter(
                         known -> !"none".equals(preview.path("kind").asText()))
-                .map(known -> tenancy.onOrganization(
-                        request.principal(), org, scope -> fitting.preview(scope, known.target(), known.measured())))
+                .map(known ->
+                        caller.onOrganization(org, scope -> fitting.preview(scope, known.target(), known.measured())))
                 .orElse(List.of());
         return RestResponse.ok(preview.putPOJO("account_limits", changes));
     }
 
     private Optional<UseReports.Outlook> prepare(String org, String plan) {
-        tenancy.onOrganization(request.principal(), org, request::authorize);
+        caller.onOrganization(org, request::authorize);
         forwarding.prepare(org);
         return reports.beforeChoosing(org, plan);
     }

@@ -5,6 +5,7 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ClusterCommand;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -12,7 +13,6 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -42,13 +42,13 @@ public class BalancerResource {
     private final AccountService accountService;
     private final StaffAudit audit;
     private final Commands commands;
-    private final RequestInfo request;
+    private final Caller caller;
 
-    BalancerResource(AccountService accountService, StaffAudit audit, Commands commands, RequestInfo request) {
+    BalancerResource(AccountService accountService, StaffAudit audit, Commands commands, Caller caller) {
         this.accountService = accountService;
         this.audit = audit;
         this.commands = commands;
-        this.request = request;
+        this.caller = caller;
     }
 
     /** A node, and why its drain starts or ends. */
@@ -143,7 +143,7 @@ public class BalancerResource {
 
     private JsonNode call(String action, Function<Reason, JsonNode> call) {
         try {
-            return call.apply(new Reason(request.principal().userId(), action, request.requestId()));
+            return call.apply(caller.reason(action));
         } catch (UncheckedIOException e) {
             throw ProblemException.of(
                             ErrorCode.UNAVAILABLE, "account-service or the cluster's metadata leader does not answer.")

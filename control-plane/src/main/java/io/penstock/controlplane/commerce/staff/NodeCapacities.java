@@ -3,7 +3,7 @@ package io.penstock.controlplane.commerce.staff;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
-import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.streams.cluster.Topology;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -16,15 +16,15 @@ import java.util.List;
 @Singleton
 class NodeCapacities {
     private final AccountService accountService;
-    private final RequestInfo request;
+    private final Caller caller;
 
-    NodeCapacities(AccountService accountService, RequestInfo request) {
+    NodeCapacities(AccountService accountService, Caller caller) {
         this.accountService = accountService;
-        this.request = request;
+        this.caller = caller;
     }
 
     List<StaffResource.NodeCapacity> read() {
-        Reason why = new Reason(request.principal().userId(), "capacity.read", request.requestId());
+        Reason why = caller.reason("capacity.read");
         try {
             return accountService.nodes(why).stream().map(NodeCapacities::view).toList();
         } catch (UncheckedIOException away) {

@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Staff;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -319,7 +318,6 @@ public class TenantResource {
         }
         return Times.parse(text.strip())
                 .map(Instant::toString)
-                .orElseThrow(() ->
-                        ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "expires_at", "time", Times.RULE));
+                .orElseThrow(() -> ProblemException.invalid("expires_at", "time", Times.RULE));
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -13,7 +14,6 @@ import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Secrets;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.egress.WebhookSignature;
@@ -39,7 +39,7 @@ class Connectors {
     /** The time that a worker gets to stop in an orderly way before its NATS user is revoked. */
     private static final Duration REVOKE_AFTER = Duration.ofSeconds(20);
 
-    private final RequestInfo request;
+    private final Caller caller;
     private final AccountAccess access;
     private final ConnectorRows rows;
     private final ConnectorStreams streams;
@@ -50,7 +50,7 @@ class Connectors {
     private final Ids ids;
 
     Connectors(
-            RequestInfo request,
+            Caller caller,
             AccountAccess access,
             ConnectorRows rows,
             ConnectorStreams streams,
@@ -59,7 +59,7 @@ class Connectors {
             Commands commands,
             Secrets secrets,
             Ids ids) {
-        this.request = request;
+        this.caller = caller;
         this.access = access;
         this.rows = rows;
         this.streams = streams;
@@ -233,8 +233,7 @@ class Connectors {
         if (draft.entered().isEmpty()) {
             return draft.settings();
         }
-        AccountService.Reason why =
-                new AccountService.Reason(request.principal().userId(), "connector.seal", request.requestId());
+        AccountService.Reason why = caller.reason("connector.seal");
         return draft.settings()
                 .with(accountService.sealConnectorSecrets(
                         why,

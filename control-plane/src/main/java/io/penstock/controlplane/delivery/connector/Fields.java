@@ -3,7 +3,6 @@ package io.penstock.controlplane.delivery.connector;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.WireName;
 import io.penstock.controlplane.platform.web.Names;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -74,6 +73,6 @@ final class Fields {
     }
 
     static ProblemException invalid(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "value", reason);
+        return ProblemException.invalid(field, reason);
     }
 }

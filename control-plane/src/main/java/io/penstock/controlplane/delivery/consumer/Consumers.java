@@ -78,7 +78,7 @@ public class Consumers {
         ObjectNode given = ConsumerMetadata.asMetadata(ConfigCodec.merge(NODES.objectNode(), fields(body)));
         JsonNode name = given.path("name");
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
+            throw ProblemException.invalid("name", "pattern", Names.BROKER_RULE);
         }
         ObjectNode out = NODES.objectNode();
         out.put("deliver_policy", "all");

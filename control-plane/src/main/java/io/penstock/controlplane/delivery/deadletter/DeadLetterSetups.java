@@ -175,6 +175,6 @@ class DeadLetterSetups {
     }
 
     private static ProblemException invalid(String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "dead_letter_stream", "value", reason);
+        return ProblemException.invalid("dead_letter_stream", reason);
     }
 }

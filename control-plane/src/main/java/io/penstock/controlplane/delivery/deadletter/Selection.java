@@ -1,6 +1,5 @@
 package io.penstock.controlplane.delivery.deadletter;
 
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
@@ -16,11 +15,7 @@ sealed interface Selection {
 
     static Selection of(List<String> sequences, Boolean all) {
         if (Boolean.TRUE.equals(all) == (sequences != null)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "sequences",
-                    "exclusive",
-                    "give exactly one of sequences and all: true");
+            throw ProblemException.invalid("sequences", "exclusive", "give exactly one of sequences and all: true");
         }
         if (sequences == null) {
             return new All();
@@ -29,11 +24,8 @@ sealed interface Selection {
                 && sequences.size() <= MAX_SEQUENCES
                 && sequences.stream().allMatch(seq -> seq != null && seq.matches("[1-9][0-9]{0,17}"));
         if (!valid) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "sequences",
-                    "value",
-                    "1 to " + MAX_SEQUENCES + " sequences from 1, each a string of digits");
+            throw ProblemException.invalid(
+                    "sequences", "1 to " + MAX_SEQUENCES + " sequences from 1, each a string of digits");
         }
         return new Some(
                 sequences.stream().map(Long::valueOf).distinct().sorted().toList());

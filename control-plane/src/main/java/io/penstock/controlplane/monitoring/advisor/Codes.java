@@ -1,6 +1,5 @@
 package io.penstock.controlplane.monitoring.advisor;
 
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.Locale;
@@ -24,8 +23,7 @@ public final class Codes {
     /** Refuses an unknown value of a body's field with the list of known ones. */
     public static <E extends Enum<E>> E parse(Class<E> type, String field, String code) {
         return find(type, code)
-                .orElseThrow(() -> ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED,
+                .orElseThrow(() -> ProblemException.invalid(
                         field,
                         "enum",
                         "one of "

@@ -232,8 +232,7 @@ public class FindingResource {
 
     private FixResult apply(String org, String account, Finding finding, Fix fix, String confirm) {
         if (fix.action().needsConfirmation() && !finding.target().name().equals(confirm)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "confirm",
                     "confirm",
                     "this cannot be undone; repeat the name " + finding.target().name());
@@ -348,8 +347,7 @@ public class FindingResource {
             return fix;
         }
         if (fix.proposedMaxBytes() == null) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "max_bytes", "value", "the fix " + fix.id() + " takes no size");
+            throw ProblemException.invalid("max_bytes", "the fix " + fix.id() + " takes no size");
         }
         return fix.withMaxBytes(maxBytes);
     }
@@ -361,8 +359,7 @@ public class FindingResource {
         return finding.fixes().stream()
                 .filter(fix -> id == null || fix.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED,
+                .orElseThrow(() -> ProblemException.invalid(
                         "fix",
                         "enum",
                         "one of " + finding.fixes().stream().map(Fix::id).collect(Collectors.joining(", "))));

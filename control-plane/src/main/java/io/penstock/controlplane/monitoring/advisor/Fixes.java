@@ -137,8 +137,7 @@ class Fixes {
         long stored = stream.bytes();
         long least = Math.max(stored, stream.maxBytes());
         if (fix.proposedMaxBytes() != null && fix.proposedMaxBytes() <= least) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "max_bytes",
                     "range",
                     "more than " + Figures.bytes(least)

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import io.penstock.controlplane.platform.web.Durations;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 
@@ -14,11 +13,10 @@ public final class Spans {
         try {
             span = Durations.parse(text.strip());
         } catch (IllegalArgumentException malformed) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "duration", malformed.getMessage());
+            throw ProblemException.invalid(field, "duration", malformed.getMessage());
         }
         if (span.compareTo(shortest) < 0 || span.compareTo(longest) > 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "range", "from " + text(shortest) + " to " + text(longest));
+            throw ProblemException.invalid(field, "range", "from " + text(shortest) + " to " + text(longest));
         }
         return span;
     }

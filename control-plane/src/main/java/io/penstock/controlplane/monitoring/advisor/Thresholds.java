@@ -1,7 +1,6 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 
@@ -54,8 +53,7 @@ record Thresholds(
         }
         JsonNode given = own.get(field);
         if (!given.isIntegralNumber() || !given.canConvertToLong() || given.asLong() < 1 || given.asLong() > most) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "range", "a whole number from 1 to " + most);
+            throw ProblemException.invalid(field, "range", "a whole number from 1 to " + most);
         }
         return given.asLong();
     }

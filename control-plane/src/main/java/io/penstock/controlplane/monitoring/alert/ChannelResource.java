@@ -1,6 +1,7 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
@@ -14,7 +15,6 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
@@ -50,7 +50,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class ChannelResource {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ChannelRepository rows;
     private final DeliveryRepository deliveries;
     private final Channels channels;
@@ -62,7 +62,7 @@ public class ChannelResource {
 
     ChannelResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             ChannelRepository rows,
             DeliveryRepository deliveries,
             Channels channels,
@@ -72,7 +72,7 @@ public class ChannelResource {
             Paging paging,
             Commands commands) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.rows = rows;
         this.deliveries = deliveries;
         this.channels = channels;
@@ -218,7 +218,7 @@ public class ChannelResource {
     @Endpoint(id = "listNotificationChannels", summary = "List notification channels")
     public Paging.Page<NotificationChannel> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return within(
+        return caller.onOrganization(
                 org,
                 scope -> paging.page(
                         window,
@@ -256,7 +256,7 @@ public class ChannelResource {
     @Path("/{channel}")
     @Endpoint(id = "getNotificationChannel", summary = "Read a notification channel")
     public RestResponse<NotificationChannel> get(@PathParam("org") String org, @PathParam("channel") String id) {
-        return Etags.ok(within(org, scope -> view(scope, rows.get(scope, id), null)));
+        return Etags.ok(caller.onOrganization(org, scope -> view(scope, rows.get(scope, id), null)));
     }
 
     @PATCH
@@ -271,7 +271,8 @@ public class ChannelResource {
             Body<NotificationChannelPatch> body) {
         NotificationChannelPatch patch = body.read();
         Boolean enabled = body.object().path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
-        Destinations.Destination target = destinations.ofChanged(within(org, scope -> rows.get(scope, id)), patch);
+        Destinations.Destination target =
+                destinations.ofChanged(caller.onOrganization(org, scope -> rows.get(scope, id)), patch);
         return change(org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled))
                 .answer(saved -> saved.answer(200));
     }
@@ -373,7 +374,7 @@ public class ChannelResource {
     public Paging.Page<AlertDelivery> deliveries(
             @PathParam("org") String org, @PathParam("channel") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return within(
+        return caller.onOrganization(
                 org,
                 scope -> paging.page(
                         window,
@@ -403,10 +404,6 @@ public class ChannelResource {
         ChannelEntity row = rows.get(scope, id);
         Etags.check(ifMatch, Etags.ofVersion(row.version));
         return row;
-    }
-
-    private <T> T within(String org, Function<Scope, T> work) {
-        return tenancy.onOrganization(request.principal(), org, work);
     }
 
     /** A URL's path may hold a receiver's secret, so only who may change the channel sees it. */

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.monitoring.alert;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.mail.Mails;
 import io.penstock.controlplane.platform.tenancy.Principal;
@@ -199,9 +201,5 @@ class Channels {
         // A pause that the former receiver asked for must not hold up a new one.
         rows.resume(row.id);
         record(scope, verb, row);
-    }
-
-    private static ProblemException invalid(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "value", reason);
     }
 }

@@ -3,7 +3,6 @@ package io.penstock.controlplane.monitoring.alert;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
 import io.penstock.egress.WebhookUrl;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -118,7 +117,7 @@ class Destinations {
             webhooks.check(WebhookUrl.parse(url));
             return url;
         } catch (IllegalArgumentException refused) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "value", refused.getMessage());
+            throw ProblemException.invalid(field, refused.getMessage());
         }
     }
 

@@ -4,7 +4,6 @@ import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.Spans;
 import io.penstock.controlplane.platform.web.Names;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -91,7 +90,7 @@ final class RuleForms {
 
     static void refuseIf(boolean wrong, String field, String reason) {
         if (wrong) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "value", reason);
+            throw ProblemException.invalid(field, reason);
         }
     }
 }

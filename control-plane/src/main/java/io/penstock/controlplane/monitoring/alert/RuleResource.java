@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.alert;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
@@ -18,14 +19,12 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -71,8 +70,7 @@ public class RuleResource {
     private static final int MAX_CHANNELS = 5;
     private static final String PATH = "/v1/alert-rules/";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Locator locator;
     private final AccountAccess access;
     private final RuleRepository rows;
@@ -90,8 +88,7 @@ public class RuleResource {
     private final Clock clock;
 
     RuleResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             Locator locator,
             AccountAccess access,
             RuleRepository rows,
@@ -107,8 +104,7 @@ public class RuleResource {
             Commands commands,
             Ids ids,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.locator = locator;
         this.access = access;
         this.rows = rows;
@@ -375,6 +371,6 @@ public class RuleResource {
     }
 
     private String accountOf(String id) {
-        return tenancy.onResource(request.principal(), id, scope -> rows.get(scope, id).accountId);
+        return caller.onResource(id, scope -> rows.get(scope, id).accountId);
     }
 }

@@ -58,8 +58,7 @@ class EmailChanges {
 
     void request(Principal who, String email) {
         if (email.equalsIgnoreCase(who.email())) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "email", "other", "this is your address already");
+            throw ProblemException.invalid("email", "other", "this is your address already");
         }
         boolean taken = otherHolder(who, email).filter(this::isInUse).isPresent();
         String code = codes.issue(who, email);

@@ -85,8 +85,7 @@ class EmailCodes {
                     "The code was used, is too old or was tried too often. Ask for a new one.");
         }
         if (!secrets.verifies(LABEL, signed(who, email, typed.replaceAll("[\\s\\h-]", "")), live.get())) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "code", "match", "this is not the code of the newest mail");
+            throw ProblemException.invalid("code", "match", "this is not the code of the newest mail");
         }
     }
 

@@ -86,8 +86,7 @@ public class KeycloakDirectory implements UserDirectory {
             if (refused.getResponse().getStatus() != 400) {
                 throw refused;
             }
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "password", "policy", "12 to 128 characters, and not your address");
+            throw ProblemException.invalid("password", "policy", "12 to 128 characters, and not your address");
         }
     }
 
@@ -140,7 +139,7 @@ public class KeycloakDirectory implements UserDirectory {
             if (status != 400 && status != 409) {
                 throw refused;
             }
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "policy", reason);
+            throw ProblemException.invalid(field, "policy", reason);
         }
     }
 

@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -146,8 +145,7 @@ public class MeResource {
         MeDelete form = body.read();
         Principal who = identities.current().principal();
         if (!who.email().equalsIgnoreCase(form.email().strip())) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "email", "match", "write your own address to confirm");
+            throw ProblemException.invalid("email", "match", "write your own address to confirm");
         }
         persons.delete(who.withoutSignInRules());
         if (session != null) {

@@ -2,7 +2,6 @@ package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.web.Background;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 
@@ -30,8 +29,7 @@ class Passwords {
 
     void require(Principal who, String current) {
         if (!directory.isPassword(who.sub(), current)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "current_password",
                     "match",
                     "this is not your password, or it is locked for some minutes after wrong tries");

@@ -134,8 +134,7 @@ public class SecondFactors {
             return used.isPresent();
         });
         if (!right) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "code", "match", "this code is wrong, too old or used already");
+            throw ProblemException.invalid("code", "match", "this code is wrong, too old or used already");
         }
     }
 

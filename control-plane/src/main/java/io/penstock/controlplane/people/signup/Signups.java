@@ -198,8 +198,7 @@ public class Signups {
                     ErrorCode.STATE_CONFLICT, "The code has ended or was tried too often. Ask for a new one.");
         }
         if (tried.row() == null) {
-            throw ProblemException.invalidField(
-                            ErrorCode.VALIDATION_FAILED, "code", "match", "this is not the code of the newest mail")
+            throw ProblemException.invalid("code", "match", "this is not the code of the newest mail")
                     .param("tries_left", tried.triesLeft());
         }
         return finish(tried.row(), password);

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
 import io.penstock.egress.WebhookUrl;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 
@@ -71,6 +70,6 @@ class Discovery {
     }
 
     private static ProblemException invalid(String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "issuer", "discovery", reason);
+        return ProblemException.invalid("issuer", "discovery", reason);
     }
 }

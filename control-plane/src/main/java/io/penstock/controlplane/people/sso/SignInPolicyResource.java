@@ -1,5 +1,6 @@
 package io.penstock.controlplane.people.sso;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -10,11 +11,8 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.SignInRules;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
@@ -37,8 +35,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class SignInPolicyResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final SignInSettings settings;
     private final Commands commands;
 
@@ -61,9 +58,8 @@ public class SignInPolicyResource {
             @NotNull(message = "true or false") Boolean requireSso,
             @NotNull(message = "true or false") Boolean requireSecondFactor) {}
 
-    SignInPolicyResource(RequestInfo request, Tenancy tenancy, SignInSettings settings, Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+    SignInPolicyResource(Caller caller, SignInSettings settings, Commands commands) {
+        this.caller = caller;
         this.settings = settings;
         this.commands = commands;
     }
@@ -72,8 +68,8 @@ public class SignInPolicyResource {
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Endpoint(id = "getSignInPolicy", summary = "Read what sessions need")
     public RestResponse<SignInPolicy> get(@PathParam("org") String org) {
-        return Etags.ok(tenancy.onOrganization(
-                request.principal(), org, scope -> view(settings.read(scope).rules())));
+        return Etags.ok(
+                caller.onOrganization(org, scope -> view(settings.read(scope).rules())));
     }
 
     @PUT
@@ -127,7 +123,7 @@ public class SignInPolicyResource {
     }
 
     private static ProblemException invalid(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "state", reason);
+        return ProblemException.invalid(field, "state", reason);
     }
 
     private static SignInPolicy view(SignInRules rules) {

@@ -255,8 +255,7 @@ public class SsoResource {
     }
 
     static ProblemException secretNeeded() {
-        return ProblemException.invalidField(
-                ErrorCode.VALIDATION_FAILED, "client_secret", "required", "a new issuer or client needs its secret");
+        return ProblemException.invalid("client_secret", "required", "a new issuer or client needs its secret");
     }
 
     private static void refuseWhileRequired(SignInSettings.Row row) {

@@ -163,11 +163,8 @@ public record AccountLimitsPatch(
     /** In a NATS JWT these limits read 0 as no limit. An account that has 0 already may keep it. */
     private static void refuseZero(String field, Long value, long old) {
         if (value != null && value == 0 && old != 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    field,
-                    "min",
-                    "-1 for unlimited, or a number from 1; the broker would read 0 as unlimited");
+            throw ProblemException.invalid(
+                    field, "min", "-1 for unlimited, or a number from 1; the broker would read 0 as unlimited");
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.clients.broker.BrokerUsage;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.Regions;
@@ -15,7 +16,6 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Body;
@@ -67,7 +67,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class AccountResource {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ProjectRepository projects;
     private final AccountRepository accounts;
     private final AccountViews views;
@@ -86,7 +86,7 @@ public class AccountResource {
 
     AccountResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             ProjectRepository projects,
             AccountRepository accounts,
             AccountViews views,
@@ -103,7 +103,7 @@ public class AccountResource {
             RegionChanges regionChanges,
             @ConfigProperty(name = "penstock.tls-required", defaultValue = "false") boolean tlsRequired) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.projects = projects;
         this.accounts = accounts;
         this.views = views;
@@ -336,7 +336,7 @@ public class AccountResource {
             throw ProblemException.invalidQuery("filter[state]", "can be `deleted`");
         }
         String condition = "deletedAt is " + (state == null ? "null" : "not null");
-        return tenancy.onResource(request.principal(), project, scope -> {
+        return caller.onResource(project, scope -> {
             projects.get(scope, project);
             request.authorize(scope);
             List<AccountEntity> rows = name == null
@@ -373,7 +373,7 @@ public class AccountResource {
     @Path("/accounts/{account}")
     @Endpoint(id = "getAccount", summary = "Read an account")
     public RestResponse<Account> get(@PathParam("account") String id) {
-        Account account = tenancy.onResource(request.principal(), id, scope -> Account.of(load(scope, id), views));
+        Account account = caller.onResource(id, scope -> Account.of(load(scope, id), views));
         return Etags.ok(account.with(usage.of(id).orElse(null)));
     }
 
@@ -392,8 +392,7 @@ public class AccountResource {
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         if (raw.has("regions")) {
-            RegionChoice before =
-                    tenancy.onResource(request.principal(), id, scope -> regionChanges.current(load(scope, id)));
+            RegionChoice before = caller.onResource(id, scope -> regionChanges.current(load(scope, id)));
             regionChanges.requireEmpty(id, before.closedBy(regionChanges.patched(before, raw, patch)));
         }
         return commands.inTransaction(id, scope -> changes.update(scope, id, ifMatch, raw, patch, now))
@@ -408,11 +407,11 @@ public class AccountResource {
 
     private DefaultLimits defaultsFor(String id) {
         holds.release(request.principal(), id);
-        return tenancy.onResource(request.principal(), id, scope -> changes.defaultLimits(scope, id));
+        return caller.onResource(id, scope -> changes.defaultLimits(scope, id));
     }
 
     private AccountUse.Use useFor(String id, AccountLimitsPatch patch, DefaultLimits defaults) {
-        AccountLimits old = tenancy.onResource(request.principal(), id, scope -> views.limits(load(scope, id)));
+        AccountLimits old = caller.onResource(id, scope -> views.limits(load(scope, id)));
         return use.forChange(id, old, patch.onto(old, defaults));
     }
 
@@ -429,7 +428,7 @@ public class AccountResource {
             @PathParam("account") String id, @HeaderParam("If-Match") String ifMatch) {
         return commands.inTransaction(id, scope -> deletion.delete(scope, id, ifMatch, Map.of()))
                 .plan(() -> {
-                    tenancy.onResource(request.principal(), id, scope -> load(scope, id));
+                    caller.onResource(id, scope -> load(scope, id));
                     Map<String, Object> now = use.now(id).affected();
                     return commands.rolledBack(id, scope -> deletion.delete(scope, id, ifMatch, now));
                 })
@@ -455,7 +454,7 @@ public class AccountResource {
     @Path("/accounts/{account}/connect-info")
     @Endpoint(id = "getConnectInfo", summary = "Where clients connect")
     public ConnectInfo connectInfo(@PathParam("account") String id) {
-        AccountEntity row = tenancy.onResource(request.principal(), id, scope -> load(scope, id));
+        AccountEntity row = caller.onResource(id, scope -> load(scope, id));
         List<Region> open = regions.open(row.homeRegion, row.otherRegions);
         return new ConnectInfo(
                 open.getFirst().clientUrls(),

@@ -106,8 +106,7 @@ public class OrganizationClosingResource {
         List.of(Permission.ACCOUNTS_WRITE, Permission.STREAMS_WRITE, Permission.KV_WRITE, Permission.OBJECTS_WRITE)
                 .forEach(scope::require);
         if (!plain(form.name()).equals(plain(organizations.findById(scope.orgId()).name))) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "name", "confirmation", "must be the organisation's name, to confirm");
+            throw ProblemException.invalid("name", "confirmation", "must be the organisation's name, to confirm");
         }
         if (pool.standing(scope.orgId()).byStaff()) {
             throw ProblemException.of(

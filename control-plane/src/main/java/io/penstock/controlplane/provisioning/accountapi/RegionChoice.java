@@ -1,6 +1,5 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Locale;
@@ -38,8 +37,7 @@ record RegionChoice(String home, List<String> others) {
         String nextHome = askedHome == null ? home : checked("home_region", askedHome, known);
         List<String> nextOpen = askedOpen == null ? open() : checked(askedOpen, known);
         if (askedOpen != null && !nextOpen.contains(nextHome)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "regions",
                     "home_region",
                     "must include the home region " + nextHome + "; set home_region to move the home");
@@ -57,8 +55,7 @@ record RegionChoice(String home, List<String> others) {
 
     private static List<String> checked(List<String> names, List<String> known) {
         if (names.isEmpty()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "regions", "size", "at least the home region");
+            throw ProblemException.invalid("regions", "size", "at least the home region");
         }
         return names.stream().map(name -> checked("regions", name, known)).toList();
     }
@@ -66,11 +63,8 @@ record RegionChoice(String home, List<String> others) {
     private static String checked(String field, String name, List<String> known) {
         String clean = name == null ? "" : name.strip().toLowerCase(Locale.ROOT);
         if (!known.contains(clean)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    field,
-                    "region",
-                    "there is no such region; there are " + String.join(", ", known));
+            throw ProblemException.invalid(
+                    field, "region", "there is no such region; there are " + String.join(", ", known));
         }
         return clean;
     }

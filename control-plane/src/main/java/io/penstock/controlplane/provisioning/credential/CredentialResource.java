@@ -3,8 +3,8 @@ package io.penstock.controlplane.provisioning.credential;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
-import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
@@ -15,12 +15,10 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.support.web.Etags;
@@ -56,8 +54,7 @@ public class CredentialResource {
     static final String DELIVERED = "secret_already_delivered";
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(30);
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final UserRepository users;
     private final IssuanceRepository issuances;
@@ -71,8 +68,7 @@ public class CredentialResource {
     private final Paging paging;
 
     CredentialResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             UserRepository users,
             IssuanceRepository issuances,
@@ -84,8 +80,7 @@ public class CredentialResource {
             LedgerMirror ledger,
             CredentialViews views,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.users = users;
         this.issuances = issuances;
@@ -285,9 +280,9 @@ public class CredentialResource {
     public Paging.Page<CredentialViews.User> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        String org = tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account).orgId);
+        String org = caller.onResource(account, scope -> accounts.get(scope, account).orgId);
         ledger.refresh(org, account);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             List<UserEntity> rows = name == null
                     ? users.window(scope, "accountId", account, window, "deletedAt is null")
                     : users.window(scope, "accountId", account, window, "deletedAt is null and name = ?4", name);
@@ -317,7 +312,7 @@ public class CredentialResource {
     @Path("/users/{user}")
     @Endpoint(id = "getUser", summary = "Read a user")
     public RestResponse<CredentialViews.User> get(@PathParam("user") String id) {
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> views.user(users.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> views.user(users.get(scope, id))));
     }
 
     @PATCH
@@ -336,8 +331,7 @@ public class CredentialResource {
                         enforceDisabled(id);
                     }
                     if (!outcome.before().tags().equals(outcome.after().tags())) {
-                        topicChanges.send(
-                                why("user.update"), tenancy.onResource(request.principal(), id, Scope::orgId), id);
+                        topicChanges.send(caller.reason("user.update"), caller.onResource(id, Scope::orgId), id);
                     }
                 })
                 .ok();
@@ -345,9 +339,8 @@ public class CredentialResource {
 
     private void enforceDisabled(String id) {
         record Facts(UserEntity user, List<IssuanceEntity> open) {}
-        Facts facts = tenancy.onResource(
-                request.principal(), id, scope -> new Facts(users.get(scope, id), issuances.open(id)));
-        userChanges.enforce(why("user.disable"), facts.user(), facts.open());
+        Facts facts = caller.onResource(id, scope -> new Facts(users.get(scope, id), issuances.open(id)));
+        userChanges.enforce(caller.reason("user.disable"), facts.user(), facts.open());
     }
 
     @DELETE
@@ -363,7 +356,7 @@ public class CredentialResource {
                 .then(outcome -> {
                     String account = outcome.before().accountId();
                     int revoked = revoking.revoke("user.delete", account, issuing.openOf(id), "user deleted");
-                    tenancy.onResource(request.principal(), id, scope -> {
+                    caller.onResource(id, scope -> {
                         userChanges.bury(scope, id, revoked);
                         return null;
                     });
@@ -426,7 +419,7 @@ public class CredentialResource {
             revoking.revoke("credential.rotate", account, earlier, "rotated");
             return;
         }
-        tenancy.onResource(request.principal(), id, scope -> {
+        caller.onResource(id, scope -> {
             revoking.schedule(scope, earlier, overlap);
             return null;
         });
@@ -448,8 +441,7 @@ public class CredentialResource {
         String reason = body.read().text();
         List<String> open = issuing.openOf(id);
         return commands.of(() -> {
-                    String account =
-                            tenancy.onResource(request.principal(), id, scope -> users.get(scope, id).accountId);
+                    String account = caller.onResource(id, scope -> users.get(scope, id).accountId);
                     int revoked = revoking.revoke("credential.revoke", account, open, reason);
                     return commands.commit(id, scope -> userChanges.markRevoked(scope, id, revoked, reason));
                 })
@@ -491,9 +483,5 @@ public class CredentialResource {
                 .answer(result -> Answer.of(201, result)
                         .replayedAs(new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED))
                         .at("/v1/users/" + result.user().id()));
-    }
-
-    private AccountService.Reason why(String action) {
-        return new AccountService.Reason(request.principal().userId(), action, request.requestId());
     }
 }

@@ -2,8 +2,8 @@ package io.penstock.controlplane.provisioning.credential;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.DeviceRecord;
-import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Answer;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Regions;
@@ -14,12 +14,10 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.reconcile.Reconciler;
@@ -59,8 +57,7 @@ public class DeviceResource {
     /** Devices run unattended, so their JWTs last as long as any may. */
     private static final String DEFAULT_TTL = Issuing.LONGEST.toHours() + "h";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final UserRepository rows;
     private final Users users;
@@ -77,8 +74,7 @@ public class DeviceResource {
     private final Clock clock;
 
     DeviceResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             UserRepository rows,
             Users users,
@@ -93,8 +89,7 @@ public class DeviceResource {
             Paging paging,
             Commands commands,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.rows = rows;
         this.users = users;
@@ -235,9 +230,8 @@ public class DeviceResource {
     public Paging.Page<MqttDevice> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        ledger.refresh(
-                tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account).orgId), account);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        ledger.refresh(caller.onResource(account, scope -> accounts.get(scope, account).orgId), account);
+        return caller.onResource(account, scope -> {
             List<String> groupIds = groups.ids(account);
             List<UserEntity> found = name == null
                     ? rows.window(scope, "accountId", account, window, "groupId in ?4", groupIds)
@@ -306,10 +300,7 @@ public class DeviceResource {
         ObjectNode raw = body.object();
         MqttDevicePatch patch = body.read();
         return commands.inTransaction(id, scope -> changeTopics(scope, id, ifMatch, raw, patch))
-                .then(_ -> topicChanges.send(
-                        new AccountService.Reason(request.principal().userId(), "device.update", request.requestId()),
-                        tenancy.onResource(request.principal(), id, Scope::orgId),
-                        id))
+                .then(_ -> topicChanges.send(caller.reason("device.update"), caller.onResource(id, Scope::orgId), id))
                 .ok();
     }
 
@@ -371,7 +362,7 @@ public class DeviceResource {
             }
             return issuing.issue(user.id, new Issuing.Options(null, null, null));
         } catch (RuntimeException failed) {
-            tenancy.onResource(request.principal(), user.accountId, scope -> {
+            caller.onResource(user.accountId, scope -> {
                 users.bury(scope, user.id, 0);
                 return null;
             });
@@ -380,7 +371,7 @@ public class DeviceResource {
     }
 
     private MqttDevice find(String id) {
-        return tenancy.onResource(request.principal(), id, scope -> MqttDevice.of(views.user(device(scope, id))));
+        return caller.onResource(id, scope -> MqttDevice.of(views.user(device(scope, id))));
     }
 
     private UserEntity device(Scope scope, String id) {

@@ -8,7 +8,6 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.mqtt.InvalidTopicException;
 import io.penstock.protocol.mqtt.MqttTopics;
 import io.penstock.protocol.mqtt.TopicFilter;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -151,6 +150,6 @@ record DeviceTopics(List<String> publish, List<String> subscribe) {
     }
 
     private static ProblemException invalid(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "topic", reason);
+        return ProblemException.invalid(field, "topic", reason);
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
@@ -12,7 +13,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
@@ -61,7 +61,7 @@ public class GroupResource {
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(365);
 
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final GroupRepository groups;
     private final UserRepository users;
@@ -77,7 +77,7 @@ public class GroupResource {
 
     GroupResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             GroupRepository groups,
             UserRepository users,
@@ -91,7 +91,7 @@ public class GroupResource {
             Paging paging,
             Clock clock) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.groups = groups;
         this.users = users;
@@ -150,7 +150,7 @@ public class GroupResource {
     public Paging.Page<CredentialViews.SigningKeyGroup> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             accounts.get(scope, account);
             List<GroupEntity> rows = groups.named(scope, "accountId", account, window, name);
             var page = paging.page(window, rows, row -> row.id, row -> row);
@@ -254,11 +254,7 @@ public class GroupResource {
         CredentialViews.SigningKeyGroup before = find(id);
         return commands.of(() -> {
                     accountService.rotateGroup(
-                            new AccountService.Reason(
-                                    request.principal().userId(), "signing_key_group.rotate", request.requestId()),
-                            before.accountId(),
-                            id,
-                            overlap.toSeconds());
+                            caller.reason("signing_key_group.rotate"), before.accountId(), id, overlap.toSeconds());
                     return commands.commit(id, scope -> {
                         GroupEntity row = groups.get(scope, id);
                         queue.enqueue(scope.orgId(), row.accountId);
@@ -286,15 +282,10 @@ public class GroupResource {
             dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<Object> delete(@PathParam("group") String id, @HeaderParam("If-Match") String ifMatch) {
-        GroupEntity group =
-                tenancy.onResource(request.principal(), id, scope -> removable(request.authorize(scope), id, ifMatch));
+        GroupEntity group = caller.onResource(id, scope -> removable(request.authorize(scope), id, ifMatch));
         return commands.staged(() -> {
                     // The keys go first: a row without keys can be deleted again, keys without a row would sign unseen.
-                    accountService.deleteGroup(
-                            new AccountService.Reason(
-                                    request.principal().userId(), "signing_key_group.delete", request.requestId()),
-                            group.accountId,
-                            id);
+                    accountService.deleteGroup(caller.reason("signing_key_group.delete"), group.accountId, id);
                     return commands.inTransaction(id, scope -> {
                         groups.deleteById(id);
                         locator.remove(id);
@@ -323,7 +314,6 @@ public class GroupResource {
     }
 
     private CredentialViews.SigningKeyGroup find(String id) {
-        return tenancy.onResource(
-                request.principal(), id, scope -> views.group(groups.get(request.authorize(scope), id)));
+        return caller.onResource(id, scope -> views.group(groups.get(request.authorize(scope), id)));
     }
 }

@@ -1,16 +1,15 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -32,8 +31,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class IssuanceResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final UserRepository users;
     private final IssuanceRepository issuances;
@@ -44,8 +42,7 @@ public class IssuanceResource {
     private final Commands commands;
 
     IssuanceResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             UserRepository users,
             IssuanceRepository issuances,
@@ -54,8 +51,7 @@ public class IssuanceResource {
             CredentialViews views,
             Paging paging,
             Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.users = users;
         this.issuances = issuances;
@@ -71,7 +67,7 @@ public class IssuanceResource {
     @Path("/issuances/{issuance}")
     @Endpoint(id = "getIssuance", summary = "Get an issuance")
     public CredentialViews.Issuance issuance(@PathParam("issuance") String id) {
-        return tenancy.onResource(request.principal(), id, scope -> views.issuance(issuances.get(scope, id)));
+        return caller.onResource(id, scope -> views.issuance(issuances.get(scope, id)));
     }
 
     @POST
@@ -82,7 +78,7 @@ public class IssuanceResource {
     public RestResponse<CredentialViews.Issuance> revokeIssuance(
             @PathParam("issuance") String id, Body<RevokeRequest> body) {
         String reason = body.read().text();
-        IssuanceEntity row = tenancy.onResource(request.principal(), id, scope -> issuances.get(scope, id));
+        IssuanceEntity row = caller.onResource(id, scope -> issuances.get(scope, id));
         return commands.of(() -> {
                     int revoked = revoking.revoke("credential.revoke", row.accountId, List.of(id), reason);
                     Map<String, ?> details = Map.of("user", row.userName, "issuances", revoked, "reason", reason);
@@ -102,10 +98,9 @@ public class IssuanceResource {
     @Endpoint(id = "listUserIssuances", summary = "Issuances of a user")
     public Paging.Page<CredentialViews.Issuance> ofUser(@PathParam("user") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        UserEntity user = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id));
+        UserEntity user = caller.onResource(id, scope -> users.get(scope, id));
         ledger.refresh(user.orgId, user.accountId);
-        return tenancy.onResource(
-                request.principal(),
+        return caller.onResource(
                 id,
                 scope -> paging.page(
                         window, issuances.newest(scope, "userId", id, window), row -> row.id, views::issuance));
@@ -117,10 +112,9 @@ public class IssuanceResource {
     @Endpoint(id = "listAccountIssuances", summary = "Issuances of an account")
     public Paging.Page<CredentialViews.Issuance> ofAccount(@PathParam("account") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        String org = tenancy.onResource(request.principal(), id, scope -> accounts.get(scope, id).orgId);
+        String org = caller.onResource(id, scope -> accounts.get(scope, id).orgId);
         ledger.refresh(org, id);
-        return tenancy.onResource(
-                request.principal(),
+        return caller.onResource(
                 id,
                 scope -> paging.page(
                         window, issuances.newest(scope, "accountId", id, window), row -> row.id, views::issuance));

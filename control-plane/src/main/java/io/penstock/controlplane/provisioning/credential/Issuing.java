@@ -110,9 +110,9 @@ public class Issuing {
                 return span;
             }
         } catch (IllegalArgumentException malformed) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "duration", malformed.getMessage());
+            throw ProblemException.invalid(field, "duration", malformed.getMessage());
         }
-        throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "range", rule);
+        throw ProblemException.invalid(field, "range", rule);
     }
 
     Result issue(String userId, Options options) {

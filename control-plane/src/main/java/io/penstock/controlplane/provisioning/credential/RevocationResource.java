@@ -2,6 +2,7 @@ package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
@@ -11,11 +12,9 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.support.problem.ErrorCode;
@@ -50,8 +49,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class RevocationResource {
     private static final String KEY = "\\*|U[A-Z2-7]{55}";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
     private final AccountService accountService;
@@ -60,16 +58,14 @@ public class RevocationResource {
     private final Clock clock;
 
     RevocationResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             IssuanceRepository issuances,
             AccountService accountService,
             Paging paging,
             Commands commands,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.issuances = issuances;
         this.accountService = accountService;
@@ -110,7 +106,7 @@ public class RevocationResource {
     public Paging.Page<Revocation> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         check(account);
-        List<AccountService.Revocation> all = accountService.revocations(why("revocation.list"), account);
+        List<AccountService.Revocation> all = accountService.revocations(caller.reason("revocation.list"), account);
         var page = paging.slice(window, all, AccountService.Revocation::userPublicKey);
         List<IssuanceEntity> living = living(account, "*");
         return new Paging.Page<>(
@@ -127,8 +123,7 @@ public class RevocationResource {
     public RestResponse<Revocation> create(@PathParam("account") String account, Body<RevocationCreate> body) {
         RevocationCreate form = body.read();
         if (form.before() != null && form.before().isAfter(clock.instant())) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "before", "past", "a time that is not in the future");
+            throw ProblemException.invalid("before", "past", "a time that is not in the future");
         }
         check(account);
         return commands.of(() -> revoke(account, form))
@@ -145,8 +140,8 @@ public class RevocationResource {
 
     private Revocation revoke(String account, RevocationCreate form) {
         String reason = form.reason() == null ? "" : form.reason();
-        Instant before =
-                accountService.revoke(why("revocation.create"), account, form.publicKey(), reason, form.before());
+        Instant before = accountService.revoke(
+                caller.reason("revocation.create"), account, form.publicKey(), reason, form.before());
         commands.commit(account, scope -> {
             for (IssuanceEntity one : goodUntil(account, form.publicKey(), before)) {
                 IssuanceEntity row = issuances.get(scope, one.id);
@@ -190,7 +185,7 @@ public class RevocationResource {
                     .param("valid_until", ApiJson.format(there.validUntil()));
         }
         return commands.staged(() -> {
-                    accountService.liftRevocation(why("revocation.delete"), account, key);
+                    accountService.liftRevocation(caller.reason("revocation.delete"), account, key);
                     return commands.inTransaction(
                             account, _ -> Outcome.of(null).audited("revocation.deleted", path(account, key), Map.of()));
                 })
@@ -199,21 +194,18 @@ public class RevocationResource {
     }
 
     private void check(String account) {
-        tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account));
+        caller.onResource(account, scope -> accounts.get(scope, account));
     }
 
     private AccountService.Revocation find(String account, String key) {
-        return accountService.revocations(why("revocation.read"), account).stream()
+        return accountService.revocations(caller.reason("revocation.read"), account).stream()
                 .filter(one -> one.userPublicKey().equals(key))
                 .findFirst()
                 .orElseThrow(ProblemException::notFound);
     }
 
     private List<IssuanceEntity> voided(String account, String key, Instant before) {
-        return tenancy.onResource(
-                request.principal(),
-                account,
-                scope -> goodUntil(account, key, before == null ? clock.instant() : before));
+        return caller.onResource(account, scope -> goodUntil(account, key, before == null ? clock.instant() : before));
     }
 
     private List<IssuanceEntity> goodUntil(String account, String key, Instant before) {
@@ -223,8 +215,7 @@ public class RevocationResource {
     }
 
     private List<IssuanceEntity> living(String account, String key) {
-        return tenancy.onResource(
-                request.principal(), account, scope -> issuances.ofKeys(account, key, clock.instant()));
+        return caller.onResource(account, scope -> issuances.ofKeys(account, key, clock.instant()));
     }
 
     private Revocation view(String account, AccountService.Revocation row) {
@@ -240,10 +231,6 @@ public class RevocationResource {
                 .max(Comparator.naturalOrder())
                 .orElse(null);
         return new Revocation(account, row.userPublicKey(), row.before(), row.reason(), row.createdAt(), until);
-    }
-
-    private AccountService.Reason why(String action) {
-        return new AccountService.Reason(request.principal().userId(), action, request.requestId());
     }
 
     private static String path(String account, String key) {

@@ -6,7 +6,6 @@ import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -51,8 +50,7 @@ public class SiteUsers {
         GroupEntity group =
                 groupId == null ? sharedGroup(scope, accountId) : groups.ofAccount(scope, accountId, groupId);
         if (!admitsOnlyLeaves(group)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "signing_key_group_id",
                     "connection_types",
                     "the group must allow only the connection type LEAFNODE");

@@ -1,12 +1,11 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.group.GroupScopes;
@@ -26,16 +25,13 @@ import jakarta.ws.rs.Produces;
 @Produces("application/json")
 @RunOnVirtualThread
 public class TemplateResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final TemplateCheck check;
     private final GroupScopes scopes;
 
-    TemplateResource(
-            RequestInfo request, Tenancy tenancy, AccountRepository accounts, TemplateCheck check, GroupScopes scopes) {
-        this.request = request;
-        this.tenancy = tenancy;
+    TemplateResource(Caller caller, AccountRepository accounts, TemplateCheck check, GroupScopes scopes) {
+        this.caller = caller;
         this.accounts = accounts;
         this.check = check;
         this.scopes = scopes;
@@ -47,7 +43,7 @@ public class TemplateResource {
     @Endpoint(id = "checkScopeTemplate", summary = "The subjects that a template allows, with its presets compiled")
     @Returns(description = "The subjects. Nothing is stored.")
     public PermissionSet compile(@PathParam("account") String account, Body<ScopeTemplate> body) {
-        tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account));
+        caller.onResource(account, scope -> accounts.get(scope, account));
         ScopeTemplate template = body.read();
         check.validate(template);
         ScopeTemplate compiled = scopes.compiled(template);

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.RateLimits;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
@@ -20,18 +19,12 @@ final class UserTags {
     static String write(List<String> tags) {
         boolean good = tags.size() <= MOST && tags.stream().allMatch(UserTags::isTag);
         if (!good) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "tags",
-                    "value",
                     "at most " + MOST + ", each with 1 to " + LONGEST + " characters and no commas or line ends");
         }
         if (tags.stream().anyMatch(RateLimits::isTag)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "tags",
-                    "reserved",
-                    "penstock-rate is reserved; set rate_limits instead");
+            throw ProblemException.invalid("tags", "reserved", "penstock-rate is reserved; set rate_limits instead");
         }
         return String.join("\n", tags);
     }

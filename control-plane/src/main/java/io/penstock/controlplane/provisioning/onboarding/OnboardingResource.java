@@ -2,13 +2,13 @@ package io.penstock.controlplane.provisioning.onboarding;
 
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
@@ -41,7 +41,7 @@ public class OnboardingResource {
     private static final Logger LOG = Logger.getLogger(OnboardingResource.class);
 
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
     private final LedgerMirror ledger;
@@ -51,7 +51,7 @@ public class OnboardingResource {
 
     OnboardingResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             IssuanceRepository issuances,
             LedgerMirror ledger,
@@ -59,7 +59,7 @@ public class OnboardingResource {
             Commands commands,
             Clock clock) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.issuances = issuances;
         this.ledger = ledger;
@@ -97,11 +97,9 @@ public class OnboardingResource {
     @Requires(Permission.ACCOUNTS_READ)
     @Endpoint(id = "getOnboarding", summary = "Onboarding checklist")
     public Onboarding get(@PathParam("account") String id) {
-        AccountEntity account =
-                tenancy.onResource(request.principal(), id, scope -> accounts.get(request.authorize(scope), id));
+        AccountEntity account = caller.onResource(id, scope -> accounts.get(request.authorize(scope), id));
         ledger.refresh(account.orgId, id);
-        Facts facts = tenancy.onResource(
-                request.principal(), id, scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id)));
+        Facts facts = caller.onResource(id, scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id)));
         return view(facts, streams(id));
     }
 

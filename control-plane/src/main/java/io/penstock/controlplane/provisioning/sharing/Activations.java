@@ -4,7 +4,6 @@ import io.penstock.claims.ActivationClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 
@@ -40,6 +39,6 @@ final class Activations {
     }
 
     private static ProblemException wrong(String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "activation_token", "activation", reason);
+        return ProblemException.invalid("activation_token", "activation", reason);
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -8,12 +9,10 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -53,8 +52,7 @@ public class ExportResource {
     private static final String RESPONSE = "singleton|stream|chunked";
     private static final String RESPONSE_RULE = "singleton, stream or chunked";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final ExportRepository repository;
     private final Exports exports;
@@ -63,16 +61,14 @@ public class ExportResource {
     private final Paging paging;
 
     ExportResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             ExportRepository repository,
             Exports exports,
             AccountTouch accountTouch,
             Commands commands,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.repository = repository;
         this.exports = exports;
@@ -221,7 +217,7 @@ public class ExportResource {
     public Paging.Page<Export> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             accounts.get(scope, account);
             List<ExportEntity> rows = repository.named(scope, "accountId", account, window, name);
             var page = paging.page(window, rows, row -> row.id, row -> row);
@@ -247,7 +243,7 @@ public class ExportResource {
     @Path("/exports/{export}")
     @Endpoint(id = "getExport", summary = "Get an export")
     public RestResponse<Export> get(@PathParam("export") String id) {
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> exports.view(repository.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> exports.view(repository.get(scope, id))));
     }
 
     @PATCH

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -8,12 +9,10 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -46,8 +45,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ImportResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final NewAccounts newAccounts;
     private final AccountRepository accounts;
     private final ImportRepository repository;
@@ -56,16 +54,14 @@ public class ImportResource {
     private final Paging paging;
 
     ImportResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             NewAccounts newAccounts,
             AccountRepository accounts,
             ImportRepository repository,
             Imports imports,
             Commands commands,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.newAccounts = newAccounts;
         this.accounts = accounts;
         this.repository = repository;
@@ -198,7 +194,7 @@ public class ImportResource {
     public Paging.Page<Import> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             accounts.get(scope, account);
             List<ImportEntity> rows = repository.named(scope, "accountId", account, window, name);
             var page = paging.page(window, rows, row -> row.id, row -> row);
@@ -225,8 +221,7 @@ public class ImportResource {
     @Path("/imports/{import}")
     @Endpoint(id = "getImport", summary = "Get an import")
     public RestResponse<Import> get(@PathParam("import") String id) {
-        return Etags.ok(
-                tenancy.onResource(request.principal(), id, scope -> imports.view(scope, repository.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> imports.view(scope, repository.get(scope, id))));
     }
 
     @PATCH

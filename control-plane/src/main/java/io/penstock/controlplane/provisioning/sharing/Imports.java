@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.tenancy.Locator;
@@ -350,9 +352,5 @@ public class Imports {
                 row.createdAt,
                 row.updatedAt,
                 Etags.ofVersion(row.version));
-    }
-
-    private static ProblemException invalid(String field, String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 }

@@ -1,9 +1,8 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.broker.FirstSync;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -15,14 +14,12 @@ import java.util.stream.Stream;
 /** Shares and imports name accounts by their keys, which a new account gets at its first sync. This waits for it. */
 @ApplicationScoped
 class NewAccounts {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final FirstSync firstSync;
 
-    NewAccounts(RequestInfo request, Tenancy tenancy, AccountRepository accounts, FirstSync firstSync) {
-        this.request = request;
-        this.tenancy = tenancy;
+    NewAccounts(Caller caller, AccountRepository accounts, FirstSync firstSync) {
+        this.caller = caller;
         this.accounts = accounts;
         this.firstSync = firstSync;
     }
@@ -35,8 +32,7 @@ class NewAccounts {
      * @param other the id of the account that the request's body names
      */
     void awaitKeys(String resource, Function<Scope, String> own, @Nullable String other) {
-        List<String> keyless = tenancy.onResource(
-                request.principal(),
+        List<String> keyless = caller.onResource(
                 resource,
                 scope -> Stream.of(own.apply(scope), other)
                         .filter(Objects::nonNull)

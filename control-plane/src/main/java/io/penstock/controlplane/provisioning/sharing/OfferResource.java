@@ -1,16 +1,15 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
@@ -33,15 +32,13 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class OfferResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Offers offers;
     private final Paging paging;
     private final Commands commands;
 
-    OfferResource(RequestInfo request, Tenancy tenancy, Offers offers, Paging paging, Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+    OfferResource(Caller caller, Offers offers, Paging paging, Commands commands) {
+        this.caller = caller;
         this.offers = offers;
         this.paging = paging;
         this.commands = commands;
@@ -96,7 +93,7 @@ public class OfferResource {
     @Endpoint(id = "listOffers", summary = "List what is offered to an account")
     public Paging.Page<Offer> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> offers.list(scope, account, paging, window));
+        return caller.onResource(account, scope -> offers.list(scope, account, paging, window));
     }
 
     @GET
@@ -104,7 +101,7 @@ public class OfferResource {
     @Path("/{share}")
     @Endpoint(id = "getOffer", summary = "Get an offer")
     public RestResponse<Offer> get(@PathParam("account") String account, @PathParam("share") String share) {
-        Offer offer = tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, share));
+        Offer offer = caller.onResource(account, scope -> offers.get(scope, account, share));
         return Etags.ok(offer);
     }
 

@@ -2,6 +2,7 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
@@ -10,11 +11,9 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.support.web.Etags;
@@ -42,8 +41,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ShareResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final NewAccounts newAccounts;
     private final ExportRepository exports;
     private final ShareRepository repository;
@@ -54,8 +52,7 @@ public class ShareResource {
     private final Paging paging;
 
     ShareResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             NewAccounts newAccounts,
             ExportRepository exports,
             ShareRepository repository,
@@ -64,8 +61,7 @@ public class ShareResource {
             AccountTouch accountTouch,
             Commands commands,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.newAccounts = newAccounts;
         this.exports = exports;
         this.repository = repository;
@@ -135,7 +131,7 @@ public class ShareResource {
     @Endpoint(id = "listShares", summary = "List shares of an export")
     public Paging.Page<Share> list(@PathParam("export") String export, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), export, scope -> {
+        return caller.onResource(export, scope -> {
             exports.get(scope, export);
             return paging.page(
                     window,
@@ -155,13 +151,9 @@ public class ShareResource {
         ShareCreate form = body.read();
         newAccounts.awaitKeys(export, scope -> exports.get(scope, export).accountId, form.targetAccountId());
         return commands.staged(() -> {
-                    Shares.Plan plan =
-                            tenancy.onResource(request.principal(), export, scope -> shares.plan(scope, export, form));
+                    Shares.Plan plan = caller.onResource(export, scope -> shares.plan(scope, export, form));
                     String token = accountService.activate(
-                            new AccountService.Reason(
-                                    request.principal().userId(), "share.create", request.requestId()),
-                            plan.exporterAccountId(),
-                            plan.activation());
+                            caller.reason("share.create"), plan.exporterAccountId(), plan.activation());
                     return commands.inTransaction(export, scope -> shares.write(scope, plan, token));
                 })
                 .plan(() -> {
@@ -178,7 +170,7 @@ public class ShareResource {
     @Path("/shares/{share}")
     @Endpoint(id = "getShare", summary = "Get a share")
     public RestResponse<Share> get(@PathParam("share") String id) {
-        Share share = tenancy.onResource(request.principal(), id, scope -> Shares.view(shares.get(scope, id)));
+        Share share = caller.onResource(id, scope -> Shares.view(shares.get(scope, id)));
         return Etags.ok(share);
     }
 

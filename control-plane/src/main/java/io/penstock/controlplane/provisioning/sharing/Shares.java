@@ -169,7 +169,7 @@ public class Shares {
     }
 
     static ProblemException invalid(String field, String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
+        return ProblemException.invalid(field, rule, reason);
     }
 
     static ShareResource.Share view(ShareEntity row) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -8,11 +9,9 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
@@ -37,22 +36,14 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class StreamOfferResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final StreamOffers offers;
     private final SharedMirrors mirrors;
     private final Paging paging;
     private final Commands commands;
 
-    StreamOfferResource(
-            RequestInfo request,
-            Tenancy tenancy,
-            StreamOffers offers,
-            SharedMirrors mirrors,
-            Paging paging,
-            Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+    StreamOfferResource(Caller caller, StreamOffers offers, SharedMirrors mirrors, Paging paging, Commands commands) {
+        this.caller = caller;
         this.offers = offers;
         this.mirrors = mirrors;
         this.paging = paging;
@@ -101,7 +92,7 @@ public class StreamOfferResource {
     @Endpoint(id = "listStreamOffers", summary = "List the streams that other accounts share with this one")
     public Paging.Page<StreamOffer> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> offers.list(scope, account, paging, window));
+        return caller.onResource(account, scope -> offers.list(scope, account, paging, window));
     }
 
     @GET
@@ -162,6 +153,6 @@ public class StreamOfferResource {
     }
 
     private StreamOffer offer(String account, String id) {
-        return tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, id));
+        return caller.onResource(account, scope -> offers.get(scope, account, id));
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -7,11 +8,9 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -44,8 +43,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class StreamShareResource {
     static final String PATH = "/v1/stream-shares/";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final NewAccounts newAccounts;
     private final AccountRepository accounts;
     private final StreamShareRepository repository;
@@ -56,8 +54,7 @@ public class StreamShareResource {
     private final Paging paging;
 
     StreamShareResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             NewAccounts newAccounts,
             AccountRepository accounts,
             StreamShareRepository repository,
@@ -66,8 +63,7 @@ public class StreamShareResource {
             AccountTouch accountTouch,
             Commands commands,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.newAccounts = newAccounts;
         this.accounts = accounts;
         this.repository = repository;
@@ -159,7 +155,7 @@ public class StreamShareResource {
             @QueryParam("stream") @Doc("Only those of this stream.") String stream,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             accounts.get(scope, account);
             List<StreamShareEntity> rows = stream == null
                     ? repository.window(scope, "accountId", account, window)
@@ -195,8 +191,7 @@ public class StreamShareResource {
     @Path("/stream-shares/{stream_share}")
     @Endpoint(id = "getStreamShare", summary = "Get a stream share")
     public RestResponse<StreamShare> get(@PathParam("stream_share") String id) {
-        StreamShare share =
-                tenancy.onResource(request.principal(), id, scope -> shares.view(repository.get(scope, id)));
+        StreamShare share = caller.onResource(id, scope -> shares.view(repository.get(scope, id)));
         return Etags.ok(share);
     }
 

@@ -3,13 +3,12 @@ package io.penstock.controlplane.provisioning.sharing;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -20,8 +19,7 @@ import java.util.function.Function;
 /** The steps of sharing a stream: checks, signatures, the row and the mirror. Each has its own transaction. */
 @ApplicationScoped
 class StreamSharing {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final StreamAccess streams;
     private final StreamShares shares;
     private final SharedMirrors mirrors;
@@ -31,8 +29,7 @@ class StreamSharing {
     private final Clock clock;
 
     StreamSharing(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             StreamAccess streams,
             StreamShares shares,
             SharedMirrors mirrors,
@@ -40,8 +37,7 @@ class StreamSharing {
             Commands commands,
             Ids ids,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.streams = streams;
         this.shares = shares;
         this.mirrors = mirrors;
@@ -58,9 +54,7 @@ class StreamSharing {
         Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());
         DryRun planned = commands.rolledBack(account, scope -> shares.store(scope, draft.apply(scope)));
         if (form.mirror() != null) {
-            mirrors.check(
-                    mirror(shares.view(tenancy.onResource(request.principal(), account, draft)), form),
-                    Optional.empty());
+            mirrors.check(mirror(shares.view(caller.onResource(account, draft)), form), Optional.empty());
         }
         return planned;
     }
@@ -81,8 +75,7 @@ class StreamSharing {
         tryShare(account, form);
         String id = ids.next("sshr");
         Instant now = clock.instant();
-        StreamShareEntity draft =
-                tenancy.onResource(request.principal(), account, scope -> shares.draft(scope, account, id, form, now));
+        StreamShareEntity draft = caller.onResource(account, scope -> shares.draft(scope, account, id, form, now));
         String apiToken = activate(draft, StreamShareSubjects.requests(draft), "service");
         String deliverToken = activate(draft, StreamShareSubjects.deliveries(draft), "stream");
         return commands.commit(account, scope -> {
@@ -96,8 +89,7 @@ class StreamSharing {
 
     private Optional<StreamShareResource.StreamShare> madeSince(
             String account, StreamShareResource.StreamShareCreate form, Instant began) {
-        return tenancy.onResource(
-                request.principal(),
+        return caller.onResource(
                 account,
                 scope -> shares.twin(shares.draft(scope, account, "", form, began))
                         .filter(row -> !row.createdAt.isBefore(began))
@@ -118,7 +110,7 @@ class StreamSharing {
 
     private String activate(StreamShareEntity share, String subject, String type) {
         return accountService.activate(
-                new AccountService.Reason(request.principal().userId(), "stream_share.create", request.requestId()),
+                caller.reason("stream_share.create"),
                 share.accountId,
                 new AccountService.ActivationCommand(
                         share.targetPublicKey, subject, type, share.createdAt.getEpochSecond(), share.expiresAt));

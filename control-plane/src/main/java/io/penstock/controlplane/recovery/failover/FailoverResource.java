@@ -14,7 +14,6 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamSetup;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -97,8 +96,7 @@ public class FailoverResource {
         ObjectNode config = MirrorForm.of(origin.info(), region, form.name());
         access.requireOpen(account, region);
         if (StreamKind.of(config.path("name").asText()) != StreamKind.STREAM) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "name", "reserved", "names with KV_ and OBJ_ belong to buckets");
+            throw ProblemException.invalid("name", "reserved", "names with KV_ and OBJ_ belong to buckets");
         }
         return commands.resumable(
                         earlier -> StreamAccess.view(setup.create(account, StreamKind.STREAM, config, false, earlier)))

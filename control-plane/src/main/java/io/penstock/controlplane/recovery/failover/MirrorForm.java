@@ -41,11 +41,8 @@ final class MirrorForm {
         JsonNode config = origin.config();
         requireMirrorable(origin);
         if (origin.region().filter(region::equals).isPresent()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "region",
-                    "region",
-                    "the stream itself is in " + region + "; choose another region");
+            throw ProblemException.invalid(
+                    "region", "region", "the stream itself is in " + region + "; choose another region");
         }
         ObjectNode mirror = JsonNodeFactory.instance.objectNode();
         mirror.put("name", name == null ? origin.name() + "_" + region.toUpperCase(Locale.ROOT) : name);

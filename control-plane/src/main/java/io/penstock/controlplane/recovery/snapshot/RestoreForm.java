@@ -1,13 +1,13 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamKind;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
 /** The configuration of a stream that is made from a snapshot. Pure. */
@@ -52,10 +52,6 @@ final class RestoreForm {
         if (Boolean.FALSE.equals(form.keepSettings())) {
             throw invalid("keep_settings", "bucket", "a bucket keeps its settings; leave this out");
         }
-    }
-
-    private static ProblemException invalid(String field, String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 
     /** Without {@code keep_settings} a plain stream is a quiet copy that can stand beside its origin. */

@@ -173,7 +173,7 @@ class SnapshotSchedules {
     }
 
     private static ProblemException outOfRange(String field, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "range", reason);
+        return ProblemException.invalid(field, "range", reason);
     }
 
     private static Outcome<SnapshotSchedule> audited(

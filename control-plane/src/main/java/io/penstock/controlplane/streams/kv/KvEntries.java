@@ -145,17 +145,13 @@ public class KvEntries {
     /** Refuses what would not be stored, for a dry run too. */
     void check(StreamAccess.Found bucket, String key, Put put) {
         if (put.value().length > LARGEST) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "value", "size", "at most 512 KiB through this API");
+            throw ProblemException.invalid("value", "size", "at most 512 KiB through this API");
         }
         requireRoom(bucket, put);
         Optional<Stored> last = last(bucket, key);
         if (last.isEmpty() && !CLIENT_KEY.matcher(key).matches()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "key",
-                    "pattern",
-                    "clients can read only keys of letters, digits and - / _ = .");
+            throw ProblemException.invalid(
+                    "key", "pattern", "clients can read only keys of letters, digits and - / _ = .");
         }
         boolean there = last.isPresent() && !last.get().marker();
         if (put.createOnly() && there) {

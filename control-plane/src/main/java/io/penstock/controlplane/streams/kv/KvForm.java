@@ -109,8 +109,7 @@ public final class KvForm implements Buckets.Form {
                     ? 1
                     : settings.get("history").asLong();
             if (history > MOST_HISTORY) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "history", "range", "from 1 to " + MOST_HISTORY);
+                throw ProblemException.invalid("history", "range", "from 1 to " + MOST_HISTORY);
             }
             out.put("max_msgs_per_subject", history);
         }
@@ -147,11 +146,7 @@ public final class KvForm implements Buckets.Form {
         String bucket = StreamKind.KV_BUCKET.holds(name) ? StreamKind.KV_BUCKET.name(name) : name;
         String filter = given.path("filter_subject").asText("");
         if (!filter.isEmpty() && !filter.startsWith(prefix(bucket))) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "filter_subject",
-                    "within",
-                    "write it as " + prefix(bucket) + "<keys>");
+            throw ProblemException.invalid("filter_subject", "within", "write it as " + prefix(bucket) + "<keys>");
         }
         out.put("name", StreamKind.KV_BUCKET.stream(bucket));
         return out;

@@ -4,7 +4,6 @@ import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.SubjectMapping;
 import io.penstock.protocol.Subjects;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
@@ -84,6 +83,6 @@ public final class OwnSubjects {
     }
 
     private static ProblemException invalid(String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "subject", "subject", reason);
+        return ProblemException.invalid("subject", "subject", reason);
     }
 }

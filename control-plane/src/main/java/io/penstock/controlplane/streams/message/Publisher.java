@@ -74,7 +74,7 @@ class Publisher {
     }
 
     private static ProblemException invalidHeaders(String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "headers", "header", reason);
+        return ProblemException.invalid("headers", "header", reason);
     }
 
     /** Waits for the acknowledgement when a stream takes the subject and gives one. */

@@ -16,7 +16,6 @@ import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.controlplane.tenants.account.SubjectMapping;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -216,6 +215,6 @@ public class MqttDeadLetterResource {
     }
 
     private static ProblemException invalid(String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "sequences", rule, reason);
+        return ProblemException.invalid("sequences", rule, reason);
     }
 }

@@ -65,8 +65,7 @@ class MqttLetters {
             try {
                 return new Route(topic == null ? null : Subjects.toUtf8(MqttTopics.toSubject(topic)), mappings);
             } catch (InvalidTopicException malformed) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "topic", "topic", malformed.getMessage());
+                throw ProblemException.invalid("topic", "topic", malformed.getMessage());
             }
         }
     }

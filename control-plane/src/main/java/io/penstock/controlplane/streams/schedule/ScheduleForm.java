@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.schedule;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import io.penstock.controlplane.clients.broker.HeaderText;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.Messages;
@@ -9,8 +11,6 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.protocol.schedule.Timing;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,9 +158,5 @@ final class ScheduleForm {
 
     private static boolean given(String text) {
         return text != null && !text.isBlank();
-    }
-
-    private static ProblemException invalid(String field, String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 }

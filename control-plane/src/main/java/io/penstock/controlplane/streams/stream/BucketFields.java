@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.Map;
 
@@ -41,8 +40,7 @@ public final class BucketFields {
         if (settings.has("ttl")) {
             long ttl = settings.get("ttl").asLong();
             if (ttl < 0 || (ttl > 0 && ttl < 100_000_000L)) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "ttl", "range", "0s for ever, or from 100ms");
+                throw ProblemException.invalid("ttl", "range", "0s for ever, or from 100ms");
             }
             stream.put("max_age", ttl);
             stream.put("duplicate_window", ttl > 0 ? Math.min(ttl, TWO_MINUTES) : TWO_MINUTES);

@@ -85,8 +85,7 @@ public class Buckets {
         ObjectNode settings = ConfigCodec.merge(NODES.objectNode(), form.codec().toBroker(given));
         String name = settings.path("name").asText();
         if (!name.matches(Names.BUCKET)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "name", "pattern", "1 to 251 letters, digits, _ and -");
+            throw ProblemException.invalid("name", "pattern", "1 to 251 letters, digits, _ and -");
         }
         StreamAccess.CreationContext context = access.creationContext(account, form.kind().stream(name));
         Streams.NewStream wanted = new Streams.NewStream(

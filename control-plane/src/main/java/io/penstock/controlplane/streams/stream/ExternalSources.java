@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -65,8 +64,7 @@ public class ExternalSources {
             return;
         }
         if (config.hasNonNull("mirror")) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "stream", "mirror", "a mirror copies only its own origin");
+            throw ProblemException.invalid("stream", "mirror", "a mirror copies only its own origin");
         }
         config.withArrayProperty("sources").add(source);
         if (dryRun) {

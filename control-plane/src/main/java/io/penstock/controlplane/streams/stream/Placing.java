@@ -5,7 +5,6 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -44,8 +43,7 @@ class Placing {
         return open.stream()
                 .filter(region -> region.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED,
+                .orElseThrow(() -> ProblemException.invalid(
                         field,
                         "region",
                         "the account is open in " + String.join(", ", Regions.names(open))

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.stream;
 
+import static io.penstock.support.problem.ProblemException.invalid;
+
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.protocol.Subjects;
@@ -79,9 +81,5 @@ public final class Publishing {
 
     private static boolean isLiteral(String subject) {
         return SubjectPatterns.isOwn(subject) && Names.isWellFormed(subject) && !Subjects.hasWildcard(subject);
-    }
-
-    private static ProblemException invalid(String field, String rule, String reason) {
-        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 }

@@ -9,7 +9,6 @@ import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -59,8 +58,7 @@ public class Purges {
 
     static void check(PurgeRequest form) {
         if (form.seq() != null && form.keep() != null) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "keep", "exclusive", "give `seq` or `keep`, not both");
+            throw ProblemException.invalid("keep", "exclusive", "give `seq` or `keep`, not both");
         }
         requireInRange("seq", form.seq());
         requireInRange("keep", form.keep());
@@ -68,8 +66,7 @@ public class Purges {
 
     private static void requireInRange(String field, String digits) {
         if (digits != null && new BigInteger(digits).bitLength() >= Long.SIZE) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "range", "at most " + Long.MAX_VALUE);
+            throw ProblemException.invalid(field, "range", "at most " + Long.MAX_VALUE);
         }
     }
 

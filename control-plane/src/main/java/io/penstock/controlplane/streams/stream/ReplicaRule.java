@@ -3,7 +3,6 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 
 /**
@@ -19,8 +18,7 @@ record ReplicaRule(int usual, int minimum) {
     ObjectNode apply(JsonNode config, JsonNode asked) {
         long replicas = asked.isNumber() ? asked.asLong() : usual;
         if (replicas > 1 && replicas < minimum) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     FIELD,
                     "min_replicas",
                     "at least " + minimum + ", the project's min_replicas, or 1 for a stream without copies");

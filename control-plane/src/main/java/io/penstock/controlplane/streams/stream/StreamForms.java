@@ -26,8 +26,7 @@ public final class StreamForms {
             return null;
         }
         if (!given.isBoolean()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "deletion_protection", "value", "true or false");
+            throw ProblemException.invalid("deletion_protection", "true or false");
         }
         return given.asBoolean();
     }
@@ -35,7 +34,7 @@ public final class StreamForms {
     static void requireName(ObjectNode config) {
         JsonNode name = config.path("name");
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
+            throw ProblemException.invalid("name", "pattern", Names.BROKER_RULE);
         }
     }
 

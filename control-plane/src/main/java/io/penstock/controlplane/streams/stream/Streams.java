@@ -9,12 +9,11 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -47,8 +46,7 @@ public class Streams {
     private final Placing placing;
     private final BrokerAudit audit;
     private final Event<StreamOpened> opened;
-    private final Tenancy tenancy;
-    private final RequestInfo request;
+    private final Caller caller;
     private final Clock clock;
     private final Commands commands;
 
@@ -60,8 +58,7 @@ public class Streams {
             StreamChecks checks,
             Placing placing,
             BrokerAudit audit,
-            Tenancy tenancy,
-            RequestInfo request,
+            Caller caller,
             Clock clock,
             Event<StreamOpened> opened,
             Commands commands) {
@@ -72,8 +69,7 @@ public class Streams {
         this.checks = checks;
         this.placing = placing;
         this.audit = audit;
-        this.tenancy = tenancy;
-        this.request = request;
+        this.caller = caller;
         this.clock = clock;
         this.opened = opened;
         this.commands = commands;
@@ -298,7 +294,7 @@ public class Streams {
             return;
         }
         ObjectNode saved = trash.save(account, current.info());
-        tenancy.onResource(request.principal(), account, scope -> {
+        caller.onResource(account, scope -> {
             trash.note(scope, account, current.info(), saved, purgeAt);
             return null;
         });
@@ -310,7 +306,7 @@ public class Streams {
                     details,
                     () -> trash.close(account, saved));
         } catch (ProblemException refused) {
-            tenancy.onResource(request.principal(), account, scope -> {
+            caller.onResource(account, scope -> {
                 trash.forget(account, name);
                 return null;
             });

@@ -151,8 +151,7 @@ public class ApiTokens {
                 given == null ? List.of() : given.stream().distinct().toList();
         for (String id : wanted) {
             if (projects.find("orgId = ?1 and id = ?2", scope.orgId(), id).count() == 0) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "project_ids", "exists", "the organisation has no project " + id);
+                throw ProblemException.invalid("project_ids", "exists", "the organisation has no project " + id);
             }
         }
         return wanted;

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -45,7 +46,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class InvitationResource {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final InvitationRepository rows;
     private final Invitations invitations;
     private final Paging paging;
@@ -54,14 +55,14 @@ public class InvitationResource {
 
     InvitationResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             InvitationRepository rows,
             Invitations invitations,
             Paging paging,
             Commands commands,
             Clock clock) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.rows = rows;
         this.invitations = invitations;
         this.paging = paging;
@@ -149,8 +150,7 @@ public class InvitationResource {
     @Endpoint(id = "listInvitations", summary = "List invitations, newest first")
     public Paging.Page<Invitation> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onOrganization(
-                request.principal(),
+        return caller.onOrganization(
                 org,
                 scope -> paging.page(
                         window, rows.newest(scope, "orgId", scope.orgId(), window), row -> row.id, this::view));
@@ -175,7 +175,7 @@ public class InvitationResource {
     @Path("/invitations/{invitation}")
     @Endpoint(id = "getInvitation", summary = "Read an invitation")
     public RestResponse<Invitation> get(@PathParam("invitation") String id) {
-        Invitation found = tenancy.onResource(request.principal(), id, scope -> view(rows.get(scope, id)));
+        Invitation found = caller.onResource(id, scope -> view(rows.get(scope, id)));
         return Etags.ok(found);
     }
 

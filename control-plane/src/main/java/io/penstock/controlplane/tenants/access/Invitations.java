@@ -129,8 +129,7 @@ public class Invitations {
     private String project(Scope scope, String id) {
         if (id != null
                 && projects.find("orgId = ?1 and id = ?2", scope.orgId(), id).count() == 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "project_id", "exists", "the organisation has no such project");
+            throw ProblemException.invalid("project_id", "exists", "the organisation has no such project");
         }
         return id;
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -8,11 +9,9 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -36,22 +35,14 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class MemberResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Members members;
     private final RoleAssignments roles;
     private final Paging paging;
     private final Commands commands;
 
-    MemberResource(
-            RequestInfo request,
-            Tenancy tenancy,
-            Members members,
-            RoleAssignments roles,
-            Paging paging,
-            Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+    MemberResource(Caller caller, Members members, RoleAssignments roles, Paging paging, Commands commands) {
+        this.caller = caller;
         this.members = members;
         this.roles = roles;
         this.paging = paging;
@@ -71,7 +62,7 @@ public class MemberResource {
     @Endpoint(id = "listMembers", summary = "List members")
     public Paging.Page<Members.Member> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return paging.slice(window, tenancy.onOrganization(request.principal(), org, members::all), Members.Member::id);
+        return paging.slice(window, caller.onOrganization(org, members::all), Members.Member::id);
     }
 
     @GET
@@ -79,7 +70,7 @@ public class MemberResource {
     @Path("/{member}")
     @Endpoint(id = "getMember", summary = "Read a member")
     public RestResponse<Members.Member> get(@PathParam("org") String org, @PathParam("member") String member) {
-        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> members.get(scope, member)));
+        return Etags.ok(caller.onOrganization(org, scope -> members.get(scope, member)));
     }
 
     @PATCH

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -11,16 +12,13 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -51,8 +49,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class RoleAssignmentResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final RoleAssignmentRepository rows;
     private final RoleAssignments roles;
     private final ServiceAccountRepository serviceAccounts;
@@ -62,8 +59,7 @@ public class RoleAssignmentResource {
     private final Commands commands;
 
     RoleAssignmentResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             RoleAssignmentRepository rows,
             RoleAssignments roles,
             ServiceAccountRepository serviceAccounts,
@@ -71,8 +67,7 @@ public class RoleAssignmentResource {
             PrincipalNames names,
             Paging paging,
             Commands commands) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.rows = rows;
         this.roles = roles;
         this.serviceAccounts = serviceAccounts;
@@ -128,7 +123,7 @@ public class RoleAssignmentResource {
             @QueryParam("filter[project]") @Doc(value = "Only of this project.", maxLength = 64) String project,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onOrganization(request.principal(), org, scope -> {
+        return caller.onOrganization(org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.MEMBERS_READ);
             List<RoleAssignmentEntity> all = rows.list("orgId = ?1 order by id", scope.orgId()).stream()
                     .filter(row -> visible.isEmpty()
@@ -167,10 +162,8 @@ public class RoleAssignmentResource {
     @Path("/role-assignments/{assignment}")
     @Endpoint(id = "getRoleAssignment", summary = "Read a role assignment")
     public RestResponse<RoleAssignment> get(@PathParam("assignment") String id) {
-        RoleAssignment found = tenancy.onResource(
-                request.principal(),
-                id,
-                scope -> views(scope, List.of(rows.get(scope, id))).getFirst());
+        RoleAssignment found = caller.onResource(
+                id, scope -> views(scope, List.of(rows.get(scope, id))).getFirst());
         return Etags.ok(found);
     }
 
@@ -190,33 +183,28 @@ public class RoleAssignmentResource {
 
     static Role role(String code) {
         return Role.find(code)
-                .orElseThrow(() -> ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "role", "enum", "owner, admin, developer, viewer or billing"));
+                .orElseThrow(
+                        () -> ProblemException.invalid("role", "enum", "owner, admin, developer, viewer or billing"));
     }
 
     private String project(Scope scope, String id) {
         if (id != null
                 && projects.find("orgId = ?1 and id = ?2", scope.orgId(), id).count() == 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "project_id", "exists", "the organisation has no such project");
+            throw ProblemException.invalid("project_id", "exists", "the organisation has no such project");
         }
         return id;
     }
 
     private PrincipalRef principal(Scope scope, RoleAssignmentCreate form) {
         if ((form.principalId() == null) == (form.email() == null)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "principal_id", "one", "give principal_id or email, not both");
+            throw ProblemException.invalid("principal_id", "one", "give principal_id or email, not both");
         }
         Optional<PrincipalRef> found = form.principalId() == null
                 ? names.memberByEmail(scope, form.email())
                 : names.find(scope, form.principalId());
         String field = form.principalId() == null ? "email" : "principal_id";
-        return found.orElseThrow(() -> ProblemException.invalidField(
-                ErrorCode.VALIDATION_FAILED,
-                field,
-                "exists",
-                "no member and no service account of the organisation; people are invited first"));
+        return found.orElseThrow(() -> ProblemException.invalid(
+                field, "exists", "no member and no service account of the organisation; people are invited first"));
     }
 
     private void requireConfined(Scope scope, PrincipalRef principal, String project) {
@@ -225,11 +213,8 @@ public class RoleAssignmentResource {
         }
         String home = serviceAccounts.get(scope, principal.id()).projectId;
         if (home != null && !home.equals(project)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "project_id",
-                    "confined",
-                    "the service account is confined to the project " + home);
+            throw ProblemException.invalid(
+                    "project_id", "confined", "the service account is confined to the project " + home);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -10,17 +11,14 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -53,8 +51,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ServiceAccountResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ServiceAccountRepository rows;
     private final ProjectRepository projects;
     private final ApiTokenRepository tokens;
@@ -67,8 +64,7 @@ public class ServiceAccountResource {
     private final Clock clock;
 
     ServiceAccountResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             ServiceAccountRepository rows,
             ProjectRepository projects,
             ApiTokenRepository tokens,
@@ -79,8 +75,7 @@ public class ServiceAccountResource {
             Commands commands,
             Ids ids,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.rows = rows;
         this.projects = projects;
         this.tokens = tokens;
@@ -143,7 +138,7 @@ public class ServiceAccountResource {
     @Endpoint(id = "listServiceAccounts", summary = "List service accounts")
     public Paging.Page<ServiceAccount> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onOrganization(request.principal(), org, scope -> {
+        return caller.onOrganization(org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.SERVICE_ACCOUNTS_READ);
             List<ServiceAccountEntity> found = visible.isEmpty()
                     ? rows.window(scope, "orgId", scope.orgId(), window)
@@ -176,8 +171,7 @@ public class ServiceAccountResource {
                 && projects.find("orgId = ?1 and id = ?2", scope.orgId(), project)
                                 .count()
                         == 0) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "project_id", "exists", "the organisation has no such project");
+            throw ProblemException.invalid("project_id", "exists", "the organisation has no such project");
         }
         Instant now = clock.instant();
         ServiceAccountEntity row = new ServiceAccountEntity();
@@ -199,7 +193,7 @@ public class ServiceAccountResource {
     @Path("/service-accounts/{service_account}")
     @Endpoint(id = "getServiceAccount", summary = "Read a service account")
     public RestResponse<ServiceAccount> get(@PathParam("service_account") String id) {
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> view(rows.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> view(rows.get(scope, id))));
     }
 
     @PATCH

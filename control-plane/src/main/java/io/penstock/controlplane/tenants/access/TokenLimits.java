@@ -3,7 +3,6 @@ package io.penstock.controlplane.tenants.access;
 import io.penstock.controlplane.platform.tenancy.TokenGrant;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.egress.Cidr;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.util.List;
@@ -23,15 +22,14 @@ final class TokenLimits {
 
     static List<String> scopes(List<String> given) {
         if (given == null || given.isEmpty()) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "scopes", "min", "at least one scope");
+            throw ProblemException.invalid("scopes", "min", "at least one scope");
         }
         given.stream()
                 .map(String::valueOf)
                 .filter(scope -> !TokenGrant.isScope(scope))
                 .findFirst()
                 .ifPresent(scope -> {
-                    throw ProblemException.invalidField(
-                            ErrorCode.VALIDATION_FAILED,
+                    throw ProblemException.invalid(
                             "scopes",
                             "enum",
                             "there is no scope " + scope + "; they are those of GET /v1/roles, *:read and *");
@@ -47,8 +45,7 @@ final class TokenLimits {
             try {
                 Cidr.parse(Objects.toString(cidr));
             } catch (IllegalArgumentException malformed) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "cidrs", "cidr", malformed.getMessage());
+                throw ProblemException.invalid("cidrs", "cidr", malformed.getMessage());
             }
         }
         return given.stream().distinct().toList();
@@ -69,10 +66,10 @@ final class TokenLimits {
         try {
             value = Durations.parse(text);
         } catch (IllegalArgumentException malformed) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "duration", malformed.getMessage());
+            throw ProblemException.invalid(field, "duration", malformed.getMessage());
         }
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "range", range);
+            throw ProblemException.invalid(field, "range", range);
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -7,11 +8,9 @@ import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -41,8 +40,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class TokenResource {
     private static final String PATH = "/v1/tokens/";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ServiceAccountRepository serviceAccounts;
     private final ApiTokenRepository rows;
     private final ApiTokens tokens;
@@ -52,8 +50,7 @@ public class TokenResource {
     private final Clock clock;
 
     TokenResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             ServiceAccountRepository serviceAccounts,
             ApiTokenRepository rows,
             ApiTokens tokens,
@@ -61,8 +58,7 @@ public class TokenResource {
             Paging paging,
             Commands commands,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.serviceAccounts = serviceAccounts;
         this.rows = rows;
         this.tokens = tokens;
@@ -78,10 +74,8 @@ public class TokenResource {
     @Endpoint(id = "listTokens", summary = "List all tokens of an organisation, personal ones too")
     public Paging.Page<TokenViews.ApiToken> all(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onOrganization(
-                request.principal(),
-                org,
-                scope -> page(scope, window, rows.window(scope, "orgId", scope.orgId(), window)));
+        return caller.onOrganization(
+                org, scope -> page(scope, window, rows.window(scope, "orgId", scope.orgId(), window)));
     }
 
     @GET
@@ -91,7 +85,7 @@ public class TokenResource {
     public Paging.Page<TokenViews.ApiToken> ofServiceAccount(
             @PathParam("service_account") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), id, scope -> {
+        return caller.onResource(id, scope -> {
             serviceAccounts.get(scope, id);
             return page(scope, window, rows.window(scope, "ownerId", id, window));
         });
@@ -131,7 +125,7 @@ public class TokenResource {
     @Path("/tokens/{token}")
     @Endpoint(id = "getToken", summary = "Read a token's metadata")
     public RestResponse<TokenViews.ApiToken> get(@PathParam("token") String id) {
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> views.view(scope, rows.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> views.view(scope, rows.get(scope, id))));
     }
 
     @PATCH

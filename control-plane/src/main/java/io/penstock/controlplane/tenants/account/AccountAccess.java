@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.account;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -13,12 +13,12 @@ import java.util.function.BiFunction;
 @ApplicationScoped
 public class AccountAccess {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
 
-    AccountAccess(RequestInfo request, Tenancy tenancy, AccountRepository accounts) {
+    AccountAccess(RequestInfo request, Caller caller, AccountRepository accounts) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
     }
 
@@ -38,8 +38,7 @@ public class AccountAccess {
     }
 
     public <T> T require(String accountId, Permission permission, BiFunction<Scope, AccountEntity, T> work) {
-        return tenancy.onResource(
-                request.principal(), accountId, scope -> work.apply(scope, check(scope, accountId, permission)));
+        return caller.onResource(accountId, scope -> work.apply(scope, check(scope, accountId, permission)));
     }
 
     /** As {@link #require(String)}, inside a transaction. */

@@ -2,7 +2,6 @@ package io.penstock.controlplane.tenants.account;
 
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.runtime.configuration.MemorySize;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -29,8 +28,7 @@ public class NodePayload {
     /** Refuses a limit that no client could reach. -1 follows the nodes. */
     void require(long payloadBytes) {
         if (payloadBytes > maxBytes) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
+            throw ProblemException.invalid(
                     "limits.payload_bytes",
                     "max",
                     "at most " + Limit.PAYLOAD_BYTES.quantity(maxBytes)

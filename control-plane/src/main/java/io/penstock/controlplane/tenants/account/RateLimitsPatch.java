@@ -50,11 +50,8 @@ public final class RateLimitsPatch {
         }
         long value = given.asLong();
         if (!given.canConvertToLong() || value > MAX_RATE || (value < 1 && value != RateLimits.UNLIMITED)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    field,
-                    "range",
-                    "1 to " + MAX_RATE + " a second, or -1 for no limit of its own");
+            throw ProblemException.invalid(
+                    field, "range", "1 to " + MAX_RATE + " a second, or -1 for no limit of its own");
         }
         return value;
     }

@@ -2,7 +2,6 @@ package io.penstock.controlplane.tenants.group;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 
@@ -17,11 +16,8 @@ public class GroupRepository extends TenantRepository<GroupEntity> {
                         .firstResult()
                 : findById(id);
         if (group == null || !group.accountId.equals(accountId)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "signing_key_group_id",
-                    "exists",
-                    "the account has no such signing-key group");
+            throw ProblemException.invalid(
+                    "signing_key_group_id", "exists", "the account has no such signing-key group");
         }
         return group;
     }

@@ -1,12 +1,11 @@
 package io.penstock.controlplane.tenants.operation;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -23,22 +22,19 @@ import jakarta.ws.rs.core.UriInfo;
 @Produces("application/json")
 @RunOnVirtualThread
 public class OperationResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final AccountRepository accounts;
     private final OperationRepository repository;
     private final Operations operations;
     private final Paging paging;
 
     OperationResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             AccountRepository accounts,
             OperationRepository repository,
             Operations operations,
             Paging paging) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.accounts = accounts;
         this.repository = repository;
         this.operations = operations;
@@ -50,7 +46,7 @@ public class OperationResource {
     @Path("/operations/{operation}")
     @Endpoint(id = "getOperation", summary = "Get an operation")
     public Operations.View get(@PathParam("operation") String id) {
-        return tenancy.onResource(request.principal(), id, scope -> operations.view(scope, repository.get(scope, id)));
+        return caller.onResource(id, scope -> operations.view(scope, repository.get(scope, id)));
     }
 
     @GET
@@ -59,7 +55,7 @@ public class OperationResource {
     @Endpoint(id = "listOperations", summary = "List operations of an account, newest first")
     public Paging.Page<Operations.View> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return caller.onResource(account, scope -> {
             accounts.any(scope, account);
             return paging.page(
                     window,

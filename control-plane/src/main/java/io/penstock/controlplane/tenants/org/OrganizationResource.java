@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.org;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -9,7 +10,6 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
@@ -46,7 +46,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class OrganizationResource {
     private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Organizations organizations;
     private final OrganizationRepository repository;
     private final Paging paging;
@@ -56,7 +56,7 @@ public class OrganizationResource {
 
     OrganizationResource(
             RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             Organizations organizations,
             OrganizationRepository repository,
             Paging paging,
@@ -64,7 +64,7 @@ public class OrganizationResource {
             OrganizationStarter starter,
             Clock clock) {
         this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.organizations = organizations;
         this.repository = repository;
         this.paging = paging;
@@ -114,7 +114,7 @@ public class OrganizationResource {
     public Paging.Page<Organization> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
         List<Organization> all = organizations.admitting(request.principal()).stream()
-                .map(membership -> tenancy.onResource(request.principal(), membership.id(), this::loadIfAllowed))
+                .map(membership -> caller.onResource(membership.id(), this::loadIfAllowed))
                 .flatMap(Optional::stream)
                 .toList();
         return paging.slice(window, all, Organization::id);
@@ -135,7 +135,7 @@ public class OrganizationResource {
         OrganizationCreate form = body.read();
         return commands.of(() -> {
                     String id = starter.startAnother(request.principal(), form.name());
-                    return tenancy.onOrganization(request.principal(), id, this::load);
+                    return caller.onOrganization(id, this::load);
                 })
                 .once(body)
                 .created("/v1/orgs/");
@@ -146,7 +146,7 @@ public class OrganizationResource {
     @Path("/orgs/{org}")
     @Endpoint(id = "getOrganization", summary = "Read an organisation")
     public RestResponse<Organization> get(@PathParam("org") String org) {
-        return Etags.ok(tenancy.onOrganization(request.principal(), org, this::load));
+        return Etags.ok(caller.onOrganization(org, this::load));
     }
 
     @PATCH

@@ -1,13 +1,12 @@
 package io.penstock.controlplane.tenants.plan;
 
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -25,14 +24,12 @@ import java.util.List;
 @Produces("application/json")
 @RunOnVirtualThread
 public class LimitsResource {
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Pool pool;
     private final PooledAccounts accounts;
 
-    LimitsResource(RequestInfo request, Tenancy tenancy, Pool pool, PooledAccounts accounts) {
-        this.request = request;
-        this.tenancy = tenancy;
+    LimitsResource(Caller caller, Pool pool, PooledAccounts accounts) {
+        this.caller = caller;
         this.pool = pool;
         this.accounts = accounts;
     }
@@ -98,7 +95,7 @@ public class LimitsResource {
             summary = "Read the limits and their use",
             description = "Answers while billing is away, and without billing.")
     public Limits get(@PathParam("org") String org) {
-        return tenancy.onOrganization(request.principal(), org, this::limits);
+        return caller.onOrganization(org, this::limits);
     }
 
     private Limits limits(Scope scope) {

@@ -1,10 +1,9 @@
 package io.penstock.controlplane.tenants.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Public;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -32,14 +31,12 @@ public class StandingGate {
     private static final Map<String, Boolean> TAKING_AWAY = Map.of("deletion_protection", false, "disabled", true);
 
     private final Map<String, Route> routes = new ConcurrentHashMap<>();
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final Pool pool;
     private final Bodies bodies;
 
-    StandingGate(RequestInfo request, Tenancy tenancy, Pool pool, Bodies bodies) {
-        this.request = request;
-        this.tenancy = tenancy;
+    StandingGate(Caller caller, Pool pool, Bodies bodies) {
+        this.caller = caller;
         this.pool = pool;
         this.bodies = bodies;
     }
@@ -73,7 +70,7 @@ public class StandingGate {
             return Standing.ACTIVE;
         }
         try {
-            return tenancy.onResource(request.principal(), object, scope -> {
+            return caller.onResource(object, scope -> {
                 pool.requireOpen(scope.orgId());
                 return pool.standing(scope.orgId());
             });

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.tenants.project;
 
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
@@ -50,11 +49,8 @@ public class DefaultReplicas {
     /** Refuses a minimum under which no stream could be placed. */
     int checkedMinimum(int minimum) {
         if (minimum < 1 || minimum > most()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    "min_replicas",
-                    "range",
-                    "from 1 to " + most() + ", the most replicas that this service places");
+            throw ProblemException.invalid(
+                    "min_replicas", "range", "from 1 to " + most() + ", the most replicas that this service places");
         }
         return minimum;
     }

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.tenants.project;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -11,13 +12,11 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -59,8 +58,7 @@ public class ProjectResource {
     private static final String ENVIRONMENT = "development|production";
     private static final String ENVIRONMENT_RULE = "development or production";
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Caller caller;
     private final ProjectRepository projects;
     private final AccountRepository accounts;
     private final DefaultReplicas replicas;
@@ -73,8 +71,7 @@ public class ProjectResource {
     private final Pool pool;
 
     ProjectResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Caller caller,
             ProjectRepository projects,
             AccountRepository accounts,
             DefaultReplicas replicas,
@@ -85,8 +82,7 @@ public class ProjectResource {
             Ids ids,
             Clock clock,
             Pool pool) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.caller = caller;
         this.projects = projects;
         this.accounts = accounts;
         this.replicas = replicas;
@@ -208,7 +204,7 @@ public class ProjectResource {
     public Paging.Page<Project> list(
             @PathParam("org") String org, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return tenancy.onOrganization(request.principal(), org, scope -> {
+        return caller.onOrganization(org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.PROJECTS_READ);
             List<ProjectEntity> rows = projects.window(scope, visible, name, window);
             Map<String, Long> counts = accounts.countByProject(scope.orgId());
@@ -244,7 +240,7 @@ public class ProjectResource {
     @Path("/projects/{project}")
     @Endpoint(id = "getProject", summary = "Read a project")
     public RestResponse<Project> get(@PathParam("project") String id) {
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> view(projects.get(scope, id))));
+        return Etags.ok(caller.onResource(id, scope -> view(projects.get(scope, id))));
     }
 
     @PATCH

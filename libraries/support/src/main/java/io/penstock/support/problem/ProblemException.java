@@ -62,7 +62,11 @@ public final class ProblemException extends RuntimeException {
     }
 
     public static ProblemException invalid(String field, String reason) {
-        return invalidField(ErrorCode.VALIDATION_FAILED, field, "value", reason);
+        return invalid(field, "value", reason);
+    }
+
+    public static ProblemException invalid(String field, String rule, String reason) {
+        return invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 
     public static ProblemException invalid(ErrorCode code, List<InvalidParameter> invalid) {
