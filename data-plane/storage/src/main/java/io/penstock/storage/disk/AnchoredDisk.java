@@ -123,43 +123,16 @@ public final class AnchoredDisk extends ForwardingDisk {
         disk.forceDirectory(path);
     }
 
-    private final class Anchored implements DiskFile {
-        private final DiskFile file;
-
+    /** Only writes are refused. Truncation is allowed, because it takes back a write that was begun. */
+    private final class Anchored extends ForwardingFile {
         Anchored(DiskFile file) {
-            this.file = file;
+            super(file);
         }
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
             check();
             return file.write(source, position);
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
-        }
-
-        @Override
-        public void force() throws IOException {
-            file.force();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            // Takes back what was begun.
-            file.truncate(size);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

@@ -115,14 +115,13 @@ public final class FailStopDisk extends ForwardingDisk {
         sync(path, () -> disk.writeBack(path, from));
     }
 
-    private final class GuardedFile implements DiskFile {
+    private final class GuardedFile extends ForwardingFile {
         private final Path path;
-        private final DiskFile file;
         private final Sync force;
 
         GuardedFile(Path path, DiskFile file) {
+            super(file);
             this.path = path;
-            this.file = file;
             this.force = file::force;
         }
 
@@ -130,11 +129,6 @@ public final class FailStopDisk extends ForwardingDisk {
         public int write(ByteBuffer source, long position) throws IOException {
             check();
             return file.write(source, position);
-        }
-
-        @Override
-        public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
         }
 
         @Override
@@ -146,16 +140,6 @@ public final class FailStopDisk extends ForwardingDisk {
         public void truncate(long size) throws IOException {
             check();
             file.truncate(size);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

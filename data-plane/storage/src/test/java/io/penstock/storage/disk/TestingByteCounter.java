@@ -24,11 +24,9 @@ public class TestingByteCounter extends ForwardingDisk {
         return new Counting(disk.openRead(path));
     }
 
-    private final class Counting implements DiskFile {
-        private final DiskFile file;
-
+    private final class Counting extends ForwardingFile {
         Counting(DiskFile file) {
-            this.file = file;
+            super(file);
         }
 
         @Override
@@ -43,26 +41,6 @@ public class TestingByteCounter extends ForwardingDisk {
             int bytes = file.write(source, position);
             written.addAndGet(bytes);
             return bytes;
-        }
-
-        @Override
-        public void force() throws IOException {
-            file.force();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

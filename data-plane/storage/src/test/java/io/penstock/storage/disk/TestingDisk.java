@@ -201,6 +201,11 @@ public final class TestingDisk implements Disk {
         return List.copyOf(names.keySet());
     }
 
+    /** The files whose paths end with this suffix. */
+    public List<Path> files(String suffix) {
+        return files().stream().filter(path -> path.toString().endsWith(suffix)).toList();
+    }
+
     private void mutate(String operation, Path path) throws IOException {
         if (operations >= crashAfter) {
             throw new IOException("the power is gone");

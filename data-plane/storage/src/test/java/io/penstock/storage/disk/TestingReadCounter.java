@@ -25,11 +25,9 @@ public final class TestingReadCounter extends ForwardingDisk {
         return new Counting(disk.openRead(path));
     }
 
-    private final class Counting implements DiskFile {
-        private final DiskFile file;
-
+    private final class Counting extends ForwardingFile {
         Counting(DiskFile file) {
-            this.file = file;
+            super(file);
         }
 
         @Override
@@ -38,31 +36,6 @@ public final class TestingReadCounter extends ForwardingDisk {
                 reads.incrementAndGet();
             }
             return file.read(target, position);
-        }
-
-        @Override
-        public int write(ByteBuffer source, long position) throws IOException {
-            return file.write(source, position);
-        }
-
-        @Override
-        public void force() throws IOException {
-            file.force();
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.chunkFiles;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,7 +106,7 @@ class ChunkedManifestTest {
         try (StreamStore store = open(disk)) {
             checkpoint(store, 1, LARGE);
         }
-        assertThat(Manifest.decode(disk.bytes(files(disk, Manifest.NAME).getFirst())))
+        assertThat(Manifest.decode(disk.bytes(disk.files(Manifest.NAME).getFirst())))
                 .isNotNull();
     }
 

@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.checkpoint;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,7 +96,7 @@ class ColdAndLargeReadsTest {
             append(store, 2, 0, 100);
             checkpoint(store);
         }
-        Path segment = files(disk, ".seg").getFirst();
+        Path segment = disk.files(".seg").getFirst();
         byte[] bytes = disk.bytes(segment);
         bytes[bytes.length - 1] ^= 1;
         disk.overwrite(segment, bytes);
@@ -127,7 +126,7 @@ class ColdAndLargeReadsTest {
                 assertHolds(store, i, sizes[i]);
             }
         }
-        Path segment = files(disk, ".seg").getFirst();
+        Path segment = disk.files(".seg").getFirst();
         byte[] bytes = disk.bytes(segment);
         bytes[100_000] ^= 1;
         disk.overwrite(segment, bytes);

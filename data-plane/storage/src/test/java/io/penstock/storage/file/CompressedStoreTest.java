@@ -96,12 +96,6 @@ class CompressedStoreTest {
         return (FileStreamStore) directory.open(directory.list().getFirst());
     }
 
-    private static List<Path> files(TestingDisk disk, String suffix) {
-        return disk.files().stream()
-                .filter(path -> path.toString().endsWith(suffix))
-                .toList();
-    }
-
     private static long bytes(TestingDisk disk) {
         return disk.files().stream()
                 .filter(StoreDirectory::isSegment)
@@ -134,9 +128,9 @@ class CompressedStoreTest {
     void takesLessRoomAndReadsTheSame() throws IOException {
         TestingDisk plain = filled(false);
         TestingDisk disk = filled(true);
-        assertThat(files(plain, ".sg2")).isEmpty();
-        assertThat(files(disk, ".sg2")).hasSizeGreaterThan(2);
-        assertThat(files(disk, ".seg")).as("the one that is written to").hasSize(1);
+        assertThat(plain.files(".sg2")).isEmpty();
+        assertThat(disk.files(".sg2")).hasSizeGreaterThan(2);
+        assertThat(disk.files(".seg")).as("the one that is written to").hasSize(1);
         assertThat(bytes(disk)).isLessThan(bytes(plain) / 2);
         StoreDirectory directory = open(disk);
         try (StreamStore store = directory.open(directory.list().getFirst())) {
@@ -151,18 +145,18 @@ class CompressedStoreTest {
     @Test
     void theSettingMayChange() {
         TestingDisk disk = filled(true);
-        int packed = files(disk, ".sg2").size();
+        int packed = disk.files(".sg2").size();
         try (StreamStore store = reopen(disk)) {
             append(store, MESSAGES);
             settle(store);
-            assertThat(files(disk, ".sg2")).as("what is compressed stays so").hasSize(packed);
-            assertThat(files(disk, ".seg")).hasSizeGreaterThan(2);
+            assertThat(disk.files(".sg2")).as("what is compressed stays so").hasSize(packed);
+            assertThat(disk.files(".seg")).hasSizeGreaterThan(2);
         }
         try (FileStreamStore store = reopen(disk)) {
             store.compress(true);
             assertThat(store.dirty()).isTrue();
             settle(store);
-            assertThat(files(disk, ".seg")).hasSize(1);
+            assertThat(disk.files(".seg")).hasSize(1);
             store.compress(false);
             store.purge(SubjectFilter.of("s.1", "s.2", "s.3", "s.4", "s.5"), 0, 0);
             settle(store);
@@ -170,7 +164,7 @@ class CompressedStoreTest {
                 store.touch();
                 settle(store);
             }
-            assertThat(files(disk, ".sg2"))
+            assertThat(disk.files(".sg2"))
                     .as("mostly dead ones are copied, as they are now")
                     .isEmpty();
             assertThat(store.verify()).isZero();
@@ -185,12 +179,12 @@ class CompressedStoreTest {
     @Test
     void mostlyDeadNeighboursBecomeOne() {
         TestingDisk disk = filled(true);
-        int before = files(disk, ".sg2").size();
+        int before = disk.files(".sg2").size();
         try (FileStreamStore store = reopen(disk)) {
             store.compress(true);
             store.purge(SubjectFilter.of("s.1", "s.2", "s.3", "s.4", "s.5", "s.6"), 0, 0);
             settle(store);
-            assertThat(files(disk, ".sg2")).hasSizeLessThan(before / 2 + 1);
+            assertThat(disk.files(".sg2")).hasSizeLessThan(before / 2 + 1);
             assertThat(store.verify()).isZero();
             for (long sequence = 7; sequence <= MESSAGES; sequence += 7) {
                 assertThat(store.load(sequence).payload()).isEqualTo(payload(sequence));
@@ -202,7 +196,7 @@ class CompressedStoreTest {
     void aDamagedBlockCostsItsOwnRecordsAlone() throws IOException {
         TestingDisk disk = filled(true);
         Random random = new Random(5);
-        for (Path file : files(disk, ".sg2")) {
+        for (Path file : disk.files(".sg2")) {
             for (int i = 0; i < 12; i++) {
                 TestingDisk hit = disk.processDeath();
                 byte[] bytes = hit.bytes(file);
@@ -230,7 +224,7 @@ class CompressedStoreTest {
     @Test
     void damagedHeadersTablesAndIndexesCostNothing() {
         TestingDisk disk = filled(true);
-        for (Path file : files(disk, ".sg2")) {
+        for (Path file : disk.files(".sg2")) {
             int size = disk.bytes(file).length;
             for (int at : new int[] {0, 9, 30, size - 1, size - 7, size - 16, size - 20}) {
                 TestingDisk hit = disk.processDeath();
@@ -255,7 +249,7 @@ class CompressedStoreTest {
     @Test
     void aFileThatIsCutServesWhatIsLeft() {
         TestingDisk disk = filled(true);
-        Path file = files(disk, ".sg2").getFirst();
+        Path file = disk.files(".sg2").getFirst();
         byte[] whole = disk.bytes(file);
         int lostBefore = Integer.MAX_VALUE;
         for (int cut = 0; cut < whole.length; cut += whole.length / 23) {
@@ -352,8 +346,8 @@ class CompressedStoreTest {
         disk.failWith((operation, path) -> {});
         append(store, 1);
         settle(store);
-        assertThat(files(disk, ".sg2")).hasSizeGreaterThan(2);
-        assertThat(files(disk, ".seg")).hasSize(1);
+        assertThat(disk.files(".sg2")).hasSizeGreaterThan(2);
+        assertThat(disk.files(".seg")).hasSize(1);
         assertThat(((FileStreamStore) store).verify()).isZero();
     }
 
@@ -425,6 +419,6 @@ class CompressedStoreTest {
 
     private byte[] disk(boolean compressed) {
         TestingDisk disk = filled(compressed);
-        return disk.bytes(files(disk, "/manifest").getFirst());
+        return disk.bytes(disk.files("/manifest").getFirst());
     }
 }

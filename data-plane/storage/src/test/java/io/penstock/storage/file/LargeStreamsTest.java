@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.checkpoint;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,7 +50,7 @@ class LargeStreamsTest {
     }
 
     private void assertFewIndexesWereRead() {
-        long indexes = files(disk, ".idx").stream()
+        long indexes = disk.files(".idx").stream()
                 .mapToLong(index -> disk.bytes(index).length)
                 .sum();
         assertThat(counter.read).hasValueLessThan(indexes / 6);
@@ -77,7 +76,7 @@ class LargeStreamsTest {
     @Test
     void anIdleStreamOfAnEarlierReleaseGetsItsRuns() throws IOException {
         fill(10);
-        disk.delete(files(disk, ".runs").getFirst());
+        disk.delete(disk.files(".runs").getFirst());
         try (StreamStore store = open()) {
             assertThat(store.dirty()).isTrue();
             checkpoint(store);
@@ -89,8 +88,8 @@ class LargeStreamsTest {
     @Test
     void aCopyBuildsItsRunsOnlyWhenItHasNone() throws IOException {
         fill(10);
-        disk.delete(files(disk, ".runs").getFirst());
-        Path file = files(disk, Manifest.NAME).getFirst();
+        disk.delete(disk.files(".runs").getFirst());
+        Path file = disk.files(Manifest.NAME).getFirst();
         FileOptions options = new FileOptions(SEGMENT_BYTES, 8192, 8192, 8, 128);
         StoreContext context = new StoreContext(counter, options, threads.memory(256 << 20), metrics);
         CopiedSubjects.build(context, file.getParent(), Manifest.decode(disk.bytes(file)));
@@ -119,7 +118,7 @@ class LargeStreamsTest {
     @Test
     void theScrubReportsAnUnusedDamagedIndexAndTheNextCheckpointRebuildsIt() throws IOException {
         fill(10);
-        Path index = files(disk, ".idx").get(5);
+        Path index = disk.files(".idx").get(5);
         byte[] whole = disk.bytes(index);
         disk.overwrite(index, Arrays.copyOf(whole, 100));
         try (StreamStore store = open()) {
@@ -134,7 +133,7 @@ class LargeStreamsTest {
     @Test
     void anOldSegmentThatIsShortIsFoundByTheScrubAndByARead() throws IOException {
         fill(10);
-        Path segment = files(disk, ".seg").getFirst();
+        Path segment = disk.files(".seg").getFirst();
         disk.overwrite(segment, Arrays.copyOf(disk.bytes(segment), 1000));
         try (StreamStore store = open()) {
             assertThat(directory.scrub(_ -> {})).isOne();

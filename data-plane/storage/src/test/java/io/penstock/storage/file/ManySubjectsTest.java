@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.checkpoint;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -92,7 +91,7 @@ class ManySubjectsTest {
                             .limit(10)
                             .toList())
                     .endsWith(next);
-            long runBytes = files(disk, ".run").stream()
+            long runBytes = disk.files(".run").stream()
                     .mapToLong(run -> disk.bytes(run).length)
                     .sum();
             assertThat(cold.pages().bytes()).isLessThan(runBytes / 6);
@@ -111,7 +110,7 @@ class ManySubjectsTest {
         try (StreamStore store = open(disk, new IndexMemory(256 << 20))) {
             keys.put(store, 0, 280_000);
             checkpoint(store);
-            List<Path> before = files(disk, ".seg");
+            List<Path> before = disk.files(".seg");
             assertThat(before).hasSize(5);
             for (int number = 0; number < 280_000; number++) {
                 if (number % 5 > 1) {
@@ -125,8 +124,8 @@ class ManySubjectsTest {
             }
             long bytes = store.bytes();
             checkpoint(store);
-            assertThat(files(disk, ".seg")).hasSize(3).doesNotContainAnyElementsOf(before.subList(0, 4));
-            assertThat(files(disk, ".idx")).allMatch(index -> disk.bytes(index).length < 2 << 20);
+            assertThat(disk.files(".seg")).hasSize(3).doesNotContainAnyElementsOf(before.subList(0, 4));
+            assertThat(disk.files(".idx")).allMatch(index -> disk.bytes(index).length < 2 << 20);
             try (StreamStore again = open(disk.processDeath(), new IndexMemory(256 << 20))) {
                 assertThat(again.bytes()).isEqualTo(bytes);
                 keys.assertHeldBy(again);

@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.checkpoint;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +66,7 @@ class PackedSubjectsTest {
                 checkpoint(store);
             }
         }
-        assertThat(files(disk, ".run").isEmpty()).isNotEqualTo(spills);
+        assertThat(disk.files(".run").isEmpty()).isNotEqualTo(spills);
     }
 
     /** Some names have 255 bytes, the longest that is packed, and some 256. */

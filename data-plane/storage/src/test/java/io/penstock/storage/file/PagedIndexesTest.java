@@ -2,7 +2,6 @@ package io.penstock.storage.file;
 
 import static io.penstock.storage.file.TestingKeys.ROOT;
 import static io.penstock.storage.file.TestingKeys.checkpoint;
-import static io.penstock.storage.file.TestingKeys.files;
 import static io.penstock.storage.file.TestingKeys.key;
 import static io.penstock.storage.file.TestingKeys.openOrCreate;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -74,22 +73,22 @@ class PagedIndexesTest {
     @Test
     void opensFromTheRunsOfItsCheckpoint() {
         fill(disk);
-        List<Path> runs = files(disk, ".run");
+        List<Path> runs = disk.files(".run");
         assertThat(runs).hasSizeBetween(1, 6);
         TestingDisk after = disk.forcedOnly();
         try (StreamStore store = open(after)) {
             assertThat(store.dirty()).isFalse();
             keys.assertHeldBy(store);
         }
-        assertThat(files(after, ".run")).isEqualTo(runs);
+        assertThat(after.files(".run")).isEqualTo(runs);
         assertThat(metrics.damagedCount() + metrics.unknownCount()).isZero();
     }
 
     @Test
     void aDamagedShortOrMissingFileIsReportedAndRebuilt() throws IOException {
         fill(disk);
-        List<Path> all = new ArrayList<>(files(disk, ".run"));
-        all.addAll(files(disk, ".runs"));
+        List<Path> all = new ArrayList<>(disk.files(".run"));
+        all.addAll(disk.files(".runs"));
         Random random = new Random(1);
         for (Path file : all) {
             byte[] whole = disk.bytes(file);
@@ -126,7 +125,7 @@ class PagedIndexesTest {
     void damageThatAMergeFindsIsReportedAndRebuilt() {
         try (StreamStore store = open(disk)) {
             keys.put(store, 0, KEYS);
-            flip(disk, files(disk, ".run").getFirst(), 3);
+            flip(disk, disk.files(".run").getFirst(), 3);
             assertThat(metrics.damagedCount()).isZero();
             threads.runAll();
             checkpoint(store);
@@ -144,13 +143,13 @@ class PagedIndexesTest {
             keys.put(store, KEYS - 50, KEYS + 50);
             settle(store);
         }
-        for (Path run : files(disk, ".run")) {
+        for (Path run : disk.files(".run")) {
             disk.delete(run);
         }
-        files(earlier, ".run").forEach(run -> disk.overwrite(run, earlier.bytes(run)));
+        earlier.files(".run").forEach(run -> disk.overwrite(run, earlier.bytes(run)));
         disk.overwrite(
-                files(disk, ".runs").getFirst(),
-                earlier.bytes(files(earlier, ".runs").getFirst()));
+                disk.files(".runs").getFirst(),
+                earlier.bytes(earlier.files(".runs").getFirst()));
         try (StreamStore store = open(disk)) {
             keys.assertHeldBy(store);
         }
@@ -183,13 +182,13 @@ class PagedIndexesTest {
                     .isFalse();
             keys.assertHeldBy(store);
         }
-        assertThat(files(there, ".run")).isNotEmpty();
+        assertThat(there.files(".run")).isNotEmpty();
     }
 
     @Test
     void runsAreEncrypted() {
         fill(TestingDisk.Kind.ENCRYPTED.over(disk, ROOT));
-        assertThat(files(disk, ".run"))
+        assertThat(disk.files(".run"))
                 .isNotEmpty()
                 .allSatisfy(run -> assertThat(new String(disk.bytes(run), StandardCharsets.ISO_8859_1))
                         .doesNotContain(keys.expected.keySet()));
@@ -233,7 +232,7 @@ class PagedIndexesTest {
     }
 
     private long runBytes() {
-        return files(disk, ".run").stream()
+        return disk.files(".run").stream()
                 .mapToLong(run -> disk.bytes(run).length)
                 .sum();
     }
@@ -241,7 +240,7 @@ class PagedIndexesTest {
     @Test
     void aSegmentIndexThatIsDamagedWhileOpenIsReportedAndRebuilt() {
         fill(disk);
-        Path index = files(disk, ".idx").getFirst();
+        Path index = disk.files(".idx").getFirst();
         byte[] whole = disk.bytes(index);
         try (StreamStore store = open(disk)) {
             flip(disk, index, whole.length - 100);
@@ -255,7 +254,7 @@ class PagedIndexesTest {
     @Test
     void aSegmentIndexThatACompactionFindsDamagedIsRebuilt() {
         fill(disk);
-        Path index = files(disk, ".idx").getFirst();
+        Path index = disk.files(".idx").getFirst();
         try (StreamStore store = open(disk)) {
             for (int number = 1; number < 70; number++) {
                 keys.remove(store, number);
@@ -273,7 +272,7 @@ class PagedIndexesTest {
     @Test
     void aReadErrorOfASegmentIndexChangesNothing() {
         fill(disk);
-        Path index = files(disk, ".idx").getFirst();
+        Path index = disk.files(".idx").getFirst();
         try (StreamStore store = open(disk)) {
             // The location of the segment's first record.
             disk.failReads(index, disk.bytes(index).length - 8 - 8L * Bytes.getInt(disk.bytes(index), 24));
@@ -291,8 +290,8 @@ class PagedIndexesTest {
     @Test
     void aMessageWhoseSubjectIsLostLeavesTheStoredSubjects() {
         fill(disk);
-        flip(disk, files(disk, ".idx").getFirst(), 1);
-        flip(disk, files(disk, ".seg").getFirst(), RecordFormat.FILE_HEADER + RecordFormat.HEADER);
+        flip(disk, disk.files(".idx").getFirst(), 1);
+        flip(disk, disk.files(".seg").getFirst(), RecordFormat.FILE_HEADER + RecordFormat.HEADER);
         keys.expected.remove(key(0));
         for (int start = 0; start < 2; start++) {
             // No checkpoint comes between: the second start finds a sound index, with the unknown subject in it.

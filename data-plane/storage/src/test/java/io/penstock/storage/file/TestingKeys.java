@@ -28,12 +28,6 @@ final class TestingKeys {
         return found.isEmpty() ? directory.create("acc", "kv", 1) : directory.open(found.getFirst());
     }
 
-    static List<Path> files(TestingDisk disk, String suffix) {
-        return disk.files().stream()
-                .filter(path -> path.toString().endsWith(suffix))
-                .toList();
-    }
-
     static List<Path> chunkFiles(TestingDisk disk) {
         return disk.files().stream()
                 .filter(path -> ChunkTable.isChunkFile(path.getFileName().toString()))

@@ -51,12 +51,6 @@ class EncryptedStoreTest {
         return directory.open(directory.list().getFirst());
     }
 
-    private static List<Path> files(TestingDisk disk, String suffix) {
-        return disk.files().stream()
-                .filter(path -> path.toString().endsWith(suffix))
-                .toList();
-    }
-
     private static int damaged(StreamStore store, Path file) {
         int damaged = 0;
         for (long sequence = 1; sequence <= MESSAGES; sequence++) {
@@ -85,7 +79,7 @@ class EncryptedStoreTest {
     @Test
     void aSegmentWhoseHeaderIsDamagedIsReportedAndTheRestIsServed() throws IOException {
         TestingDisk disk = filled();
-        List<Path> segments = files(disk, ".seg");
+        List<Path> segments = disk.files(".seg");
         assertThat(segments).hasSizeGreaterThan(3);
         int all = 0;
         for (Path file : segments) {

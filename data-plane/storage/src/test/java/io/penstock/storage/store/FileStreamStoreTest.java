@@ -89,17 +89,11 @@ class FileStreamStoreTest {
         return damaged;
     }
 
-    private static List<Path> files(TestingDisk disk, String suffix) {
-        return disk.files().stream()
-                .filter(path -> path.toString().endsWith(suffix))
-                .toList();
-    }
-
     @Test
     void reportsOnlyTheMessageHitByABitFlip() {
         TestingDisk disk = filled();
         Random random = new Random(3);
-        for (Path file : files(disk, ".seg")) {
+        for (Path file : disk.files(".seg")) {
             byte[] whole = disk.bytes(file);
             for (int i = 0; i < 20; i++) {
                 int at = RecordFormat.FILE_HEADER + random.nextInt(whole.length - RecordFormat.FILE_HEADER);
@@ -124,9 +118,9 @@ class FileStreamStoreTest {
     @Test
     void readsEverythingWithADamagedMissingOrEmptyIndexOrOneManifest() {
         TestingDisk disk = filled();
-        List<Path> files = new ArrayList<>(files(disk, ".idx"));
-        files.addAll(files(disk, "manifest"));
-        files.addAll(files(disk, "manifest.copy"));
+        List<Path> files = new ArrayList<>(disk.files(".idx"));
+        files.addAll(disk.files("manifest"));
+        files.addAll(disk.files("manifest.copy"));
         assertThat(files).hasSizeGreaterThan(5);
         Random random = new Random(4);
         for (Path file : files) {
@@ -171,7 +165,7 @@ class FileStreamStoreTest {
     void refusesToOpenWithoutAManifestAndChangesNothing() {
         TestingDisk disk = filled();
         for (String name : List.of("manifest", "manifest.copy")) {
-            disk.overwrite(files(disk, name).getFirst(), new byte[0]);
+            disk.overwrite(disk.files(name).getFirst(), new byte[0]);
         }
         List<Path> before = disk.files();
         StoreDirectory directory = open(disk);
@@ -187,7 +181,7 @@ class FileStreamStoreTest {
     @Test
     void reportsTheMessagesOfASegmentThatIsMissingOrShort() throws IOException {
         TestingDisk disk = filled();
-        for (Path file : files(disk, ".seg")) {
+        for (Path file : disk.files(".seg")) {
             TestingDisk gone = disk.processDeath();
             gone.delete(file);
             try (StreamStore store = reopen(gone)) {
@@ -208,8 +202,8 @@ class FileStreamStoreTest {
     @Test
     void reportsWhatIsLostWhenSegmentAndIndexAreDamaged() {
         TestingDisk disk = filled();
-        Path segment = files(disk, ".seg").getFirst();
-        Path index = files(disk, ".idx").getFirst();
+        Path segment = disk.files(".seg").getFirst();
+        Path index = disk.files(".idx").getFirst();
         byte[] whole = disk.bytes(segment);
         Random random = new Random(5);
         for (int i = 0; i < 100; i++) {
@@ -228,7 +222,7 @@ class FileStreamStoreTest {
     @Test
     void leavesUnknownFilesAndQuarantinesUnknownStreams() {
         TestingDisk disk = filled();
-        Path foreign = files(disk, "manifest").getFirst().resolveSibling("notes.txt");
+        Path foreign = disk.files("manifest").getFirst().resolveSibling("notes.txt");
         disk.overwrite(foreign, new byte[] {1});
         Path orphan = ROOT.resolve("ACC/streams/ghost.0000000000000009/000000000001.seg");
         disk.createDirectories(orphan.getParent());
@@ -260,7 +254,7 @@ class FileStreamStoreTest {
             checkpoint(store, 10 + i);
         }
         assertThat(directory.usedBytes()).isLessThan(full / 8);
-        assertThat(files(disk, ".seg")).hasSizeLessThan(12);
+        assertThat(disk.files(".seg")).hasSizeLessThan(12);
         long held =
                 disk.files().stream().mapToLong(path -> disk.bytes(path).length).sum();
         assertThat(held).isLessThan(full / 4);
@@ -351,7 +345,7 @@ class FileStreamStoreTest {
         append(store, 500);
         assertThat(store.purge(SubjectFilter.ALL, 0, 0)).isEqualTo(500);
         checkpoint(store, 1);
-        assertThat(files(disk, ".seg")).isEmpty();
+        assertThat(disk.files(".seg")).isEmpty();
         store.close();
         try (StreamStore again = reopen(disk)) {
             assertThat(again.state().firstSequence()).isEqualTo(501);
