@@ -6,13 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.penstock.server.TestingNode.Client;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -43,18 +40,8 @@ class ArchiveRestoreWireTest {
 
     private static String stream(TestingNode node, int exitCode, String... arguments)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
-                "--no-context",
-                "--timeout=45s",
-                "--server=nats://127.0.0.1:" + node.port("nats"),
-                "stream"));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(text).isEqualTo(exitCode);
-        return text;
+        return new TestingCli("--timeout=45s", "--server=nats://127.0.0.1:" + node.port("nats"), "stream")
+                .run(exitCode, arguments);
     }
 
     private long stagedObjects() throws IOException {

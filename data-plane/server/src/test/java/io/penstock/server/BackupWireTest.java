@@ -11,10 +11,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -71,22 +69,8 @@ class BackupWireTest {
     }
 
     private static String cli(int port, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
-                "--no-context",
-                "--timeout=20s",
-                "--user=a",
-                "--password=a",
-                "--server=nats://127.0.0.1:" + port));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue())
-                .as(String.join(" ", command) + "\n" + text)
-                .isZero();
-        return text;
+        return new TestingCli("--timeout=20s", "--user=a", "--password=a", "--server=nats://127.0.0.1:" + port)
+                .run(0, arguments);
     }
 
     private static JsonNode json(int port, String... arguments) throws IOException, InterruptedException {

@@ -16,9 +16,7 @@ import io.nats.client.api.Mirror;
 import io.nats.client.api.Source;
 import io.nats.client.api.SubjectTransform;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -269,15 +267,8 @@ class MirrorsWireTest {
     }
 
     private static String nats(String arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
-                "--no-context",
-                "--timeout=60s",
-                "--server=nats://a:a@127.0.0.1:" + node.port("nats")));
-        command.addAll(List.of(arguments.split(" ")));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-        return output.strip();
+        return new TestingCli("--timeout=60s", "--server=nats://a:a@127.0.0.1:" + node.port("nats"))
+                .run(0, arguments.split(" "))
+                .strip();
     }
 }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.server.TestingNode.Client;
+import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,16 +92,7 @@ class MonitoringFieldsTest {
     }
 
     private static Path realServer() {
-        return Stream.concat(
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                                .map(folder -> Path.of(folder, "nats-server")),
-                        Stream.of(Path.of(System.getProperty("user.home"), "go", "bin", "nats-server")))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseGet(() -> {
-                    Assumptions.abort("no nats-server to compare with");
-                    return null;
-                });
+        return Programs.installed("nats-server").orElseGet(() -> Assumptions.abort("no nats-server to compare with"));
     }
 
     /**

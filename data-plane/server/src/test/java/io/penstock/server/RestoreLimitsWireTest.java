@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,24 +88,9 @@ class RestoreLimitsWireTest {
             for (int i = 0; i < MESSAGES; i++) {
                 client.request("s." + i % 4, "x".repeat(PAYLOAD));
             }
-            Process process = new ProcessBuilder(
-                            TestingNodes.cli().toString(),
-                            "--no-context",
-                            "--timeout=45s",
-                            "--user=free",
-                            "--password=p",
-                            "--server=nats://127.0.0.1:" + theirs.port("nats"),
-                            "stream",
-                            "backup",
-                            "S",
-                            to.toString(),
-                            "--no-progress")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).as(text).isZero();
+            String server = "--server=nats://127.0.0.1:" + theirs.port("nats");
+            new TestingCli("--timeout=45s", "--user=free", "--password=p", server)
+                    .run(0, "stream", "backup", "S", to.toString(), "--no-progress");
             client.request("$JS.API.STREAM.DELETE.S", "");
         }
         return Files.readAllBytes(to.resolve("stream.arc.s2"));

@@ -19,7 +19,6 @@ import io.penstock.testkit.mqtt.MqttWireClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -172,16 +171,7 @@ class SchemasWireTest {
     }
 
     private static void cli(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
-                "--no-context",
-                "--timeout=60s",
-                "--server=nats://a:a@127.0.0.1:" + node.port("nats"),
-                "stream"));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        new TestingCli("--timeout=60s", "--server=nats://a:a@127.0.0.1:" + node.port("nats"), "stream")
+                .run(0, arguments);
     }
 }

@@ -120,20 +120,8 @@ class TenantConnectionsWireTest {
                 directory.resolve("a.creds"),
                 CredentialsFile.write(user(user, account, account, UserLimits.UNLIMITED), user.seed()));
         assertThat(TestingNodes.cli()).as("the nats command").isNotNull();
-        Process cli = new ProcessBuilder(
-                        TestingNodes.cli().toString(),
-                        "--no-context",
-                        "--server=nats://127.0.0.1:" + node.port("nats"),
-                        "--creds=" + creds,
-                        "--timeout=60s",
-                        "account",
-                        "report",
-                        "connections")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(cli.waitFor()).as(output).isZero();
-        return output;
+        return new TestingCli("--server=nats://127.0.0.1:" + node.port("nats"), "--creds=" + creds, "--timeout=60s")
+                .run(0, "account", "report", "connections");
     }
 
     private Path configuration() throws Exception {

@@ -11,6 +11,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.penstock.testkit.FreePorts;
+import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -101,12 +102,7 @@ final class TestingNodes implements AutoCloseable {
     }
 
     static Path cli() {
-        String path = System.getenv().getOrDefault("PATH", "");
-        return Stream.concat(Stream.of(path.split(":")), Stream.of(System.getProperty("user.home") + "/go/bin"))
-                .map(each -> Path.of(each, "nats"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
+        return Programs.installed("nats").orElse(null);
     }
 
     // --- processes ------------------------------------------------------------------------------------------------

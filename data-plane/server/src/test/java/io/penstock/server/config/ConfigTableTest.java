@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigProblem;
+import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,17 +95,7 @@ class ConfigTableTest {
     }
 
     private static Path realServer() {
-        String home = System.getProperty("user.home");
-        return Stream.concat(
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                                .map(folder -> Path.of(folder, "nats-server")),
-                        Stream.of(Path.of(home, "go", "bin", "nats-server")))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseGet(() -> {
-                    Assumptions.abort("no nats-server to compare with");
-                    return null;
-                });
+        return Programs.installed("nats-server").orElseGet(() -> Assumptions.abort("no nats-server to compare with"));
     }
 
     private static List<Row> read() throws IOException {
