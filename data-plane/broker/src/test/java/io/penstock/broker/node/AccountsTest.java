@@ -14,6 +14,7 @@ import io.penstock.broker.client.ClientConnection;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -81,7 +82,7 @@ class AccountsTest {
             hasty.send("SUB > 1\r\n");
             assertThat(hasty.untilClosed()).isEqualTo("-ERR 'Authorization Violation'\r\n");
         }
-        LimitsTest.await(() -> server.broker.closedConnections().size() == 2);
+        TestingSide.await(() -> server.broker.closedConnections().size() == 2);
         assertThat(server.broker.closedConnections()).allMatch(c -> c.reason() == ClosedReason.AUTHENTICATION_FAILURE);
         assertThat(server.broker.stats().authenticationErrors()).isEqualTo(2);
     }
@@ -123,7 +124,7 @@ class AccountsTest {
             a.subscribeShadow(b.subscriptions().iterator().next(), "y", subject -> "x");
             assertThat(a.hasInterest("y")).isTrue();
         }
-        LimitsTest.await(() -> !a.hasInterest("y"));
+        TestingSide.await(() -> !a.hasInterest("y"));
     }
 
     @Test
@@ -231,7 +232,7 @@ class AccountsTest {
             a.subscribe("function", null, message -> 1);
             assertThat(ann.exchange("SUB after 2\r\nUNSUB 1\r\n")).isEmpty();
         }
-        LimitsTest.await(() -> seen.size() == 4);
+        TestingSide.await(() -> seen.size() == 4);
         assertThat(seen).containsExactly("+before", "+after", "-before", "-after");
     }
 
@@ -266,7 +267,7 @@ class AccountsTest {
             assertThat(ann.exchange("PUB c 5\r\nhello\r\nPUB none 3\r\nabc\r\n"))
                     .isEmpty();
             assertThat(reader.bytes(2 * "MSG c 1 5\r\nhello\r\n".length())).isNotEmpty();
-            LimitsTest.await(() -> a.traffic().outMessages() == 2);
+            TestingSide.await(() -> a.traffic().outMessages() == 2);
             assertThat(a.traffic().inMessages()).isEqualTo(2);
             assertThat(a.traffic().inBytes()).isEqualTo(8);
             assertThat(a.traffic().outBytes()).isEqualTo(10);

@@ -1,5 +1,6 @@
 package io.penstock.broker.node;
 
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
@@ -8,22 +9,10 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.permission.Permissions;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class LimitsTest {
     private static final String ACCOUNT_IS_FULL = "-ERR 'maximum account active connections exceeded'\r\n";
-
-    /** Waits for a condition, with a deadline. */
-    static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("condition in time").isLessThan(deadline);
-            synchronized (condition) {
-                condition.wait(2);
-            }
-        }
-    }
 
     @Test
     void acceptsAPayloadAtTheLimitAndEndsAboveIt() throws Exception {

@@ -10,6 +10,7 @@ import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.Export;
@@ -105,7 +106,7 @@ class QueueDenialTest {
         TestingWire publisher = subscriber(0, ACCOUNT, "unused");
         publisher.publish("void.secret", "", "x".repeat(size));
 
-        LimitsTest.await(() -> routedBytes() - before >= 3L * size);
+        TestingSide.await(() -> routedBytes() - before >= 3L * size);
         assertThat(wires).allMatch(QueueDenialTest::isQuiet);
         assertThat((routedBytes() - before) / size).isEqualTo(3);
     }
@@ -155,7 +156,7 @@ class QueueDenialTest {
 
     /** Until every node knows of the subscriptions on all the others. */
     private static void awaitInterest(String prefix, int subscriptions) throws Exception {
-        LimitsTest.await(() -> NODES.stream()
+        TestingSide.await(() -> NODES.stream()
                         .flatMap(node -> node.broker().routes(true).stream())
                         .flatMap(route -> route.interest().stream())
                         .filter(told -> told.pattern().startsWith(prefix))

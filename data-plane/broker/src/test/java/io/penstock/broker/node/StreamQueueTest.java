@@ -7,6 +7,7 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
@@ -59,12 +60,12 @@ class StreamQueueTest {
                     .find(account.publicKey())
                     .internalClient(ConnectionKind.JETSTREAM);
             var _ = client.subscribeQueue("orders", "_sys_penstock_publish_a", _ -> receivers.add(member));
-            LimitsTest.await(() -> remoteMembers() == Math.min(member + 1, 2));
+            TestingSide.await(() -> remoteMembers() == Math.min(member + 1, 2));
             receivers.clear();
             for (int m = 0; m < MESSAGES; m++) {
                 wires.getFirst().publish("orders", "", "x");
             }
-            LimitsTest.await(() -> receivers.size() == MESSAGES);
+            TestingSide.await(() -> receivers.size() == MESSAGES);
             assertThat(receivers).containsOnly(member);
         }
     }

@@ -8,6 +8,7 @@ import io.penstock.broker.UserLimits;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.trace.ConnectRedaction;
 import io.penstock.broker.trace.LogText;
 import java.io.IOException;
@@ -196,12 +197,12 @@ class TraceTest {
             server.broker.reload(
                     server.broker.options().toBuilder().trace(clients()).build());
             // Connections hear of it on their own loops.
-            LimitsTest.await(() -> traced(client));
+            TestingSide.await(() -> traced(client));
             assertThat(shown()).contains("cid:1 - \"x\" - \"A/user:a\" - <<- [PING]");
 
             server.broker.reload(
                     server.broker.options().toBuilder().trace(TraceOptions.OFF).build());
-            LimitsTest.await(() -> !traced(client));
+            TestingSide.await(() -> !traced(client));
         }
     }
 

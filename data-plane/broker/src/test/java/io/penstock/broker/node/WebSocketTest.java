@@ -7,6 +7,7 @@ import io.penstock.broker.UserLimits;
 import io.penstock.broker.options.TrustedProxies;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.testing.TestingSide;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -85,7 +86,7 @@ class WebSocketTest {
         }
 
         private void await(String wanted) throws InterruptedException {
-            LimitsTest.await(() -> text().contains(wanted));
+            TestingSide.await(() -> text().contains(wanted));
         }
     }
 
@@ -117,7 +118,7 @@ class WebSocketTest {
             assertThat(server.broker.connections().getFirst().type()).isEqualTo(ConnectionType.WEBSOCKET);
 
             send(socket, "HELLO\r\n");
-            LimitsTest.await(() -> reader.closeCode == 1002);
+            TestingSide.await(() -> reader.closeCode == 1002);
             assertThat(reader.text()).endsWith("-ERR 'Unknown Protocol Operation'\r\n");
         }
     }
@@ -134,7 +135,7 @@ class WebSocketTest {
             tcp.publish("big", payload);
             reader.await("MSG big 1 500000\r\n" + payload + "\r\n");
             socket.abort();
-            LimitsTest.await(() -> server.broker.connections().size() == 1);
+            TestingSide.await(() -> server.broker.connections().size() == 1);
         }
     }
 
@@ -161,7 +162,7 @@ class WebSocketTest {
             reader.await("PONG");
             Reader refused = new Reader();
             send(connect(server, refused, "Cookie", "user-cookie=eve"), "CONNECT {\"verbose\":false}\r\n");
-            LimitsTest.await(() -> refused.closeCode == 1008);
+            TestingSide.await(() -> refused.closeCode == 1008);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.broker.sharing;
 
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.ConnectionKind;
@@ -13,10 +14,8 @@ import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingWire;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,14 +98,6 @@ class ClusterSharingTest {
 
     private static TestingWire connect(TestingBroker node, String account) throws Exception {
         return TestingWire.admitted(node.port(), "\"user\":\"" + account + "\",\"pass\":\"p\"");
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("there was never " + what).isLessThan(end);
-            Thread.onSpinWait();
-        }
     }
 
     private static void awaitInterest(TestingBroker node, String account, String subject) {

@@ -4,6 +4,7 @@ import static io.penstock.broker.testing.TestingOperator.dial;
 import static io.penstock.broker.testing.TestingOperator.now;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static io.penstock.broker.testing.TestingOperator.user;
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,14 +74,6 @@ class ClusterAccountsTest {
                 "a mesh",
                 () -> nodes.stream()
                         .allMatch(node -> node.broker().cluster().nodes().size() == nodes.size() - 1));
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("there was never " + what).isLessThan(end);
-            Thread.onSpinWait();
-        }
     }
 
     private AccountClaimsBuilder acme() {

@@ -3,6 +3,7 @@ package io.penstock.broker.system;
 import static io.penstock.broker.testing.TestingOperator.dial;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static io.penstock.broker.testing.TestingOperator.user;
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
@@ -30,15 +31,12 @@ import io.penstock.claims.WeightedMapping;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -326,13 +324,5 @@ class ManagementConnectionTest {
                 .flatMap(route -> route.interest().stream())
                 .anyMatch(told -> told.account().equals(account.publicKey())
                         && told.pattern().equals(pattern)));
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(60));
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 }

@@ -94,11 +94,6 @@ public final class TestingOperator {
         return new AuthConfig(AuthorizationConfig.NONE, List.of(), List.of(), null, null, false, operator);
     }
 
-    /** CONNECT fields of the system user. */
-    public String systemLogin(String nonce) {
-        return login(user(systemUser, system, null, UserLimits.UNLIMITED), systemUser, nonce);
-    }
-
     /** A user JWT signed by the account or, for it, by a signing key. */
     public static String user(NKeyPair user, NKeyPair account, NKeyPair signingKey, UserLimits limits) {
         return encode(claims(user, account, limits), signingKey == null ? account : signingKey);

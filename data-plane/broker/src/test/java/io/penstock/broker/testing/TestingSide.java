@@ -34,12 +34,17 @@ public enum TestingSide {
     }
 
     public static void await(BooleanSupplier condition) {
+        await("the expected state", condition);
+    }
+
+    /** Waits a minute at most; the failure names what was awaited. */
+    public static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("the condition was not met within a minute");
+                throw new AssertionError("there was never " + what);
             }
-            LockSupport.parkNanos(5_000_000);
+            LockSupport.parkNanos(2_000_000);
         }
     }
 
