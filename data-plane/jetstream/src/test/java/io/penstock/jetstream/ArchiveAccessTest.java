@@ -34,10 +34,6 @@ class ArchiveAccessTest {
         }
     }
 
-    private String leader() {
-        return cluster.info("S").at("/cluster/leader").asText();
-    }
-
     private void restartWith(String node, TestingObjects objects) {
         cluster.misdirected.put(node, objects);
         cluster.crash(node, false);
@@ -45,10 +41,10 @@ class ArchiveAccessTest {
     }
 
     private List<String> leadersDuring(int seconds) {
-        List<String> leaders = new ArrayList<>(List.of(leader()));
+        List<String> leaders = new ArrayList<>(List.of(cluster.leader("S")));
         for (int i = 0; i < seconds; i += 2) {
             cluster.nodes.run(2 * SECOND);
-            String now = leader();
+            String now = cluster.leader("S");
             if (!now.equals(leaders.getLast())) {
                 leaders.add(now);
             }
@@ -59,7 +55,7 @@ class ArchiveAccessTest {
     @Test
     void aLeaderWithAWrongKeyTransfersItsGroupAndDoesNotGetItBack() {
         create(3);
-        String wrong = leader();
+        String wrong = cluster.leader("S");
         TestingObjects denied = new TestingObjects();
         denied.fail();
         restartWith(wrong, denied);
@@ -77,7 +73,7 @@ class ArchiveAccessTest {
         publish(20);
         cluster.objects.names().forEach(cluster.objects.contents::remove);
         cluster.api("STREAM.MSG.DELETE.S", "{\"seq\":2}");
-        String before = leader();
+        String before = cluster.leader("S");
         assertThat(leadersDuring(16)).containsExactly(before);
         cluster.objects.fail();
         assertThat(leadersDuring(16)).containsExactly(before);
@@ -88,7 +84,7 @@ class ArchiveAccessTest {
         create(1);
         publish(20);
         String other = cluster.members.keySet().stream()
-                .filter(name -> !name.equals(leader()))
+                .filter(name -> !name.equals(cluster.leader("S")))
                 .findFirst()
                 .orElseThrow();
         TestingObjects bare = new TestingObjects();

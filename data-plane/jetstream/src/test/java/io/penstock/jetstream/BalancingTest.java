@@ -67,10 +67,6 @@ class BalancingTest {
         cluster.nodes.runUntil(() -> status().movesRunning() > 0, 120 * SECOND);
     }
 
-    private String leader(String stream) {
-        return cluster.info(stream).at("/cluster/leader").asText();
-    }
-
     private void assertNothingLost() {
         stored.forEach((stream, count) -> assertThat(
                         cluster.info(stream).at("/state/messages").asInt())
@@ -209,14 +205,14 @@ class BalancingTest {
     void aFillingNodeShedsAStream() {
         form(3, 100_000);
         create(4, 1);
-        String node = leader("S0");
-        assertThat(leader("S3")).isEqualTo(node);
+        String node = cluster.leader("S0");
+        assertThat(cluster.leader("S3")).isEqualTo(node);
         while (cluster.info("S0").at("/state/bytes").asInt() < 42_000) {
             write("S0");
             write("S3");
         }
         cluster.nodes.run(60 * SECOND);
-        assertThat(leader("S0")).isNotEqualTo(leader("S3"));
+        assertThat(cluster.leader("S0")).isNotEqualTo(cluster.leader("S3"));
         assertThat(status().started()).containsEntry("disk_full", 1L);
         assertNothingLost();
     }
@@ -233,7 +229,7 @@ class BalancingTest {
                         cluster.info(name).at("/cluster/raft_group").asText().equals(group))
                 .findFirst()
                 .orElseThrow();
-        TestingMembers.Member leader = cluster.members.get(leader(hot));
+        TestingMembers.Member leader = cluster.members.get(cluster.leader(hot));
         int loop = leader.host.hosts().all().stream()
                 .filter(host -> host.group(group) != null)
                 .findFirst()
@@ -257,7 +253,7 @@ class BalancingTest {
         form(4, 1 << 30);
         create(1, 1);
         writeFor(4);
-        TestingMembers.Member source = cluster.members.get(leader("S0"));
+        TestingMembers.Member source = cluster.members.get(cluster.leader("S0"));
         ask("DRAIN", source.name);
         awaitMove();
         IntStream.rangeClosed(1, TestingLoops.GROUP_LOOPS).forEach(loop -> source.loops.stall(loop, SECOND));

@@ -8,9 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.TestingNodes.Node;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Atomic batches while leaders change, nodes die and streams move. */
@@ -41,13 +39,6 @@ class BatchClusterTest {
         return node.engine.streams().all().iterator().next().store().state().messages();
     }
 
-    private static void assertEqualReplicas(TestingNodes nodes) {
-        nodes.settle();
-        Set<Long> hashes = new HashSet<>();
-        nodes.nodes.values().forEach(node -> hashes.add(node.engine.streams().stateHash()));
-        assertThat(hashes).hasSize(1);
-    }
-
     @Test
     void aNewLeaderKnowsNothingOfOpenBatches() {
         TestingNodes nodes = new TestingNodes(11);
@@ -63,7 +54,7 @@ class BatchClusterTest {
         stage(nodes, "b", 1, 3);
         assertThat(commit(nodes, "b", 4).get("count").asInt()).isEqualTo(4);
         assertThat(told.messages).isEmpty();
-        assertEqualReplicas(nodes);
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -101,7 +92,7 @@ class BatchClusterTest {
                 nodes.restart(name);
             }
         }
-        assertEqualReplicas(nodes);
+        nodes.assertEqualReplicas();
         for (Node node : nodes.nodes.values()) {
             assertThat(stored(node)).as("moment " + moment + " at " + node.name).isIn(1L, 1L + COUNT);
         }
@@ -123,7 +114,7 @@ class BatchClusterTest {
         for (String name : List.copyOf(nodes.cluster.nodes())) {
             nodes.restart(name);
         }
-        assertEqualReplicas(nodes);
+        nodes.assertEqualReplicas();
         nodes.nodes.values().forEach(node -> assertThat(stored(node)).isEqualTo(3));
     }
 

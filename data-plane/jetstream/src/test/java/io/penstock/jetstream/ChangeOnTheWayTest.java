@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Answers.replicas;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -27,10 +28,6 @@ class ChangeOnTheWayTest {
         cluster.publish("S.1", "x", "1");
     }
 
-    private static int code(JsonNode answer) {
-        return answer.at("/error/err_code").asInt();
-    }
-
     private JsonNode arrived() {
         cluster.nodes.run(20 * SECOND);
         JsonNode info = cluster.api("STREAM.INFO.S", "");
@@ -56,7 +53,7 @@ class ChangeOnTheWayTest {
     void subjectsOfTheSameChangeAreItsOwnAtOnce() {
         cluster.update("S", 5, "T.>", "");
 
-        assertThat(code(cluster.create("T", 3, ""))).isEqualTo(10065);
+        assertThat(error(cluster.create("T", 3, ""))).isEqualTo(10065);
         assertThat(cluster.publish("T.1", "y", "2").path("seq").asLong()).isEqualTo(2);
         assertThat(arrived().at("/state/messages").asLong()).isEqualTo(2);
     }
@@ -84,7 +81,7 @@ class ChangeOnTheWayTest {
     void scaledBackItStaysWhereItIs() {
         cluster.update("S", 5, "S.>", "");
 
-        assertThat(code(cluster.update("S", 3, "S.>", ""))).isZero();
+        assertThat(error(cluster.update("S", 3, "S.>", ""))).isZero();
         assertThat(arrived().at("/cluster/raft_group")).isEqualTo(made.at("/cluster/raft_group"));
     }
 
@@ -102,15 +99,15 @@ class ChangeOnTheWayTest {
     void aScalingGoesWithNoMove() {
         cluster.update("S", 5, "S.>", "");
 
-        assertThat(code(cluster.update("S", 5, "S.>", PLACED))).isEqualTo(10226);
+        assertThat(error(cluster.update("S", 5, "S.>", PLACED))).isEqualTo(10226);
     }
 
     @Test
     void aMoveGoesWithNoOtherMoveOrScaling() {
         cluster.api("STREAM.PEER.REMOVE.S", "{\"peer\":" + made.at("/cluster/leader") + "}");
 
-        assertThat(code(cluster.update("S", 5, "S.>", ""))).isEqualTo(10124);
-        assertThat(code(cluster.update("S", 3, "S.>", PLACED))).isEqualTo(10124);
+        assertThat(error(cluster.update("S", 5, "S.>", ""))).isEqualTo(10124);
+        assertThat(error(cluster.update("S", 3, "S.>", PLACED))).isEqualTo(10124);
     }
 
     @Test
@@ -133,13 +130,13 @@ class ChangeOnTheWayTest {
         arrived();
         String id = "x".repeat(60_000);
         for (int i = 0; i <= StreamCopy.MAX_REST_BYTES / id.length(); i++) {
-            assertThat(code(cluster.publish("S.1", "x", i + id))).isZero();
+            assertThat(error(cluster.publish("S.1", "x", i + id))).isZero();
         }
 
         cluster.update("S", 3, "S.>", window);
         cluster.nodes.run(5 * SECOND);
 
-        assertThat(code(cluster.publish("S.1", "x", "later"))).isZero();
+        assertThat(error(cluster.publish("S.1", "x", "later"))).isZero();
         assertThat(cluster.info("S").at("/cluster/desired/status/description").asText())
                 .contains("message ids");
         cluster.update("S", 3, "S.>", "\"duplicate_window\":1000000000");

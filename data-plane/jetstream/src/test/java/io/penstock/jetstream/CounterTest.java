@@ -16,23 +16,9 @@ import org.junit.jupiter.api.Test;
 class CounterTest {
     private final TestingNode node = new TestingNode().start();
 
-    private JsonNode create(String name, String more) {
-        JsonNode made = node.createStream(name, json(more));
-        node.loop.runAll();
-        return made;
-    }
-
-    private JsonNode update(String name, String more) {
-        return node.api("STREAM.UPDATE." + name, json("{'name':'" + name + "'," + more + "}"));
-    }
-
-    private List<String> payloads(String name) {
-        return Stored.payloads(node.stream(name));
-    }
-
     @BeforeEach
     void counterStream() {
-        create("C", "'subjects':['c.*'],'allow_msg_counter':true,'allow_atomic':true,'allow_batched':true");
+        node.create("C", "'subjects':['c.*'],'allow_msg_counter':true,'allow_atomic':true,'allow_batched':true");
     }
 
     private JsonNode add(String subject, String increment) {
@@ -48,7 +34,7 @@ class CounterTest {
         add("c.b", "-1");
         node.crash();
         assertThat(add("c.a", "-1").get("val").asText()).isEqualTo("9223372036854775809");
-        assertThat(payloads("C").get(2)).isEqualTo(json("{'val':'-1'}"));
+        assertThat(node.payloads("C").get(2)).isEqualTo(json("{'val':'-1'}"));
     }
 
     @Test
@@ -70,7 +56,7 @@ class CounterTest {
                 .isEqualTo(10171);
         assertThat(error(node.publish("c.a", "", "Nats-Incr", "1", "Nats-Stream-Source", "O 1 > > c.a")))
                 .isEqualTo(10227);
-        assertThat(payloads("C")).isEmpty();
+        assertThat(node.payloads("C")).isEmpty();
     }
 
     @Test
@@ -99,7 +85,7 @@ class CounterTest {
         assertThat(error(node.publish(
                         "c.a", "", "Nats-Batch-Id", "d", "Nats-Batch-Sequence", "2", "Nats-Batch-Commit", "1")))
                 .isEqualTo(10169);
-        assertThat(payloads("C")).containsExactly(json("{'val':'2'}"), json("{'val':'5'}"));
+        assertThat(node.payloads("C")).containsExactly(json("{'val':'2'}"), json("{'val':'5'}"));
     }
 
     @Test
@@ -108,12 +94,12 @@ class CounterTest {
         node.send("c.a", "_INBOX.f.b.10.fail.2.1.$FI", "", "Nats-Incr", "3");
         node.send("c.a", "_INBOX.f.b.10.fail.3.2.$FI", "", "Nats-Incr", "4");
         node.loop.runAll();
-        assertThat(payloads("C")).containsExactly(json("{'val':'2'}"), json("{'val':'5'}"), json("{'val':'9'}"));
+        assertThat(node.payloads("C")).containsExactly(json("{'val':'2'}"), json("{'val':'5'}"), json("{'val':'9'}"));
     }
 
     @Test
     void republishesTheTotal() {
-        create("R", "'subjects':['r'],'allow_msg_counter':true,'republish':{'src':'r','dest':'seen'}");
+        node.create("R", "'subjects':['r'],'allow_msg_counter':true,'republish':{'src':'r','dest':'seen'}");
         TestingNode.Inbox seen = node.inbox("seen");
         add("r", "4");
         assertThat(seen.take().payload()).isEqualTo(json("{'val':'4'}"));
@@ -121,11 +107,11 @@ class CounterTest {
 
     @Test
     void sumsItsSourcesThoughTheyRemovedIncrements() {
-        create("D", "'subjects':['d.*'],'allow_msg_counter':true,'max_msgs_per_subject':1");
+        node.create("D", "'subjects':['d.*'],'allow_msg_counter':true,'max_msgs_per_subject':1");
         add("d.a", "10");
         add("d.a", "20");
         add("c.a", "1");
-        create(
+        node.create(
                 "SUM",
                 "'subjects':['sum.*'],'allow_msg_counter':true,'sources':["
                         + "{'name':'C','subject_transforms':[{'src':'c.*','dest':'sum.$1'}]},{'name':'D','subject_transforms':[{'src':'d.*','dest':'sum.$1'}]}]");
@@ -145,12 +131,12 @@ class CounterTest {
                 "'subject_delete_marker_ttl':1000000000",
                 "'allow_msg_schedules':true",
                 "'retention':'interest'")) {
-            assertThat(create("X", "'allow_msg_counter':true," + more)
+            assertThat(node.create("X", "'allow_msg_counter':true," + more)
                             .at("/error/description")
                             .asText())
                     .startsWith("counter stream can");
         }
-        assertThat(error(update("C", "'subjects':['c.*']"))).isEqualTo(10052);
+        assertThat(error(node.update("C", "'subjects':['c.*']"))).isEqualTo(10052);
     }
 
     @Test
@@ -165,7 +151,7 @@ class CounterTest {
         for (int i = 0; i < 100; i++) {
             add("c." + "x".repeat(100) + i, "1");
         }
-        create(
+        node.create(
                 "SUM",
                 "'subjects':['sum'],'allow_msg_counter':true,'max_msgs_per_subject':1000,'sources':[{'name':'C','subject_transforms':[{'src':'c.*','dest':'sum'}]}]");
         assertThat(add("sum", "0").get("val").asText()).isEqualTo("100");
@@ -184,7 +170,7 @@ class CounterTest {
         for (int i = 0; i < 100; i++) {
             add("c." + "x".repeat(500) + i, "1");
         }
-        create(
+        node.create(
                 "SUM",
                 "'subjects':['sum'],'allow_msg_counter':true,'max_msgs':1,'sources':[{'name':'C','subject_transforms':[{'src':'c.*','dest':'sum'}]}]");
         long entries = node.logOf("SUM").lastIndex();

@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.TestingNodes.Node;
-import java.util.HashSet;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What clients meet when the leader of their streams changes. */
@@ -22,15 +20,6 @@ class LeaderChangeTest {
         }
     }
 
-    private void assertEqualReplicas() {
-        nodes.settle();
-        Set<Long> hashes = new HashSet<>();
-        for (Node node : nodes.nodes.values()) {
-            hashes.add(node.engine.streams().stateHash());
-        }
-        assertThat(hashes).hasSize(1);
-    }
-
     @Test
     void publishingGoesOnAtTheNewLeader() {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
@@ -42,7 +31,7 @@ class LeaderChangeTest {
         JsonNode info = nodes.api("STREAM.INFO.S", "");
         assertThat(info.at("/state/messages").asInt()).isEqualTo(40);
         assertThat(info.at("/state/last_seq").asInt()).isEqualTo(40);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -75,7 +64,7 @@ class LeaderChangeTest {
         assertThat(unknown.messages).isEmpty();
         publish(5, 10);
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(10);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -86,7 +75,7 @@ class LeaderChangeTest {
         nodes.send("s.1", box.subject, "once");
         nodes.cluster.run(2 * SECOND);
         assertThat(box.messages).hasSize(2);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -176,7 +165,7 @@ class LeaderChangeTest {
                         .at("/error/err_code")
                         .asInt())
                 .isEqualTo(10014);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -196,7 +185,7 @@ class LeaderChangeTest {
         assertThat(answers[0]).isZero();
         nodes.heal();
         publish(6, 9);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(9);
     }
 
@@ -211,7 +200,7 @@ class LeaderChangeTest {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         publish(10, 12);
         nodes.restart(away);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(nodes.nodes.get(away).engine.streams().all()).hasSize(1);
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(2);
     }
@@ -231,7 +220,7 @@ class LeaderChangeTest {
         nodes.cluster.run(SECOND);
         publish(200, 210);
         nodes.restart(away);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         Node back = nodes.nodes.get(away);
         assertThat(back.engine.streams().all().iterator().next().store().state().messages())
                 .isEqualTo(210);
@@ -239,6 +228,6 @@ class LeaderChangeTest {
         publish(210, 215);
         assertThat(nodes.api("CONSUMER.INFO.S.c", "").at("/num_ack_pending").asInt())
                 .isEqualTo(7);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 }

@@ -30,14 +30,10 @@ class PlannedTransferTest {
         cluster.api("CONSUMER.CREATE.S.c", """
                 {"stream_name":"S","config":{"durable_name":"c","ack_policy":"explicit"}}""");
         cluster.nodes.run(2 * SECOND);
-        first = leader();
+        first = cluster.leader("S");
         client = cluster.members.get(
                         cluster.info("S").at("/cluster/replicas/0/name").asText())
                 .traffic;
-    }
-
-    private String leader() {
-        return cluster.info("S").at("/cluster/leader").asText();
     }
 
     private List<Message> send(String subject, String body) {
@@ -79,7 +75,7 @@ class PlannedTransferTest {
             runMillis(1);
         }
 
-        assertThat(leader()).isNotEqualTo(first);
+        assertThat(cluster.leader("S")).isNotEqualTo(first);
         for (int i = 0; i < 200; i++) {
             assertThat(published.get(i))
                     .extracting(Message::payload)
@@ -101,7 +97,7 @@ class PlannedTransferTest {
         send("S.1", "after");
         runMillis(1100);
 
-        assertThat(leader()).isNotEqualTo(first);
+        assertThat(cluster.leader("S")).isNotEqualTo(first);
         assertThat(pulled).extracting(Message::payload).startsWith("before", "after");
         assertThat(pulled.getLast().status()).isEqualTo("408 Request Timeout");
         assertThat(pulled.getLast().header("Nats-Pending-Messages")).isEqualTo("1");
@@ -120,7 +116,7 @@ class PlannedTransferTest {
                 .allMatch(subject -> client.holds.find("A", subject) == null);
         runMillis(2200);
         assertThat(client.holds.any()).isFalse();
-        assertThat(leader()).isNotEqualTo(first);
+        assertThat(cluster.leader("S")).isNotEqualTo(first);
     }
 
     @Test

@@ -13,9 +13,7 @@ import io.penstock.storage.store.QuarantineCause;
 import io.penstock.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,13 +48,6 @@ class RepairTest {
                 .orElseThrow();
     }
 
-    private void assertEqualReplicas() {
-        nodes.settle();
-        Set<Long> hashes = new HashSet<>();
-        nodes.nodes.values().forEach(node -> hashes.add(node.engine.streams().stateHash()));
-        assertThat(hashes).hasSize(1);
-    }
-
     private void compare() {
         Node leader = nodes.awaitLeader();
         nodes.cluster.loop(leader.name).execute(leader.engine::compareReplicas);
@@ -81,7 +72,7 @@ class RepairTest {
         publish(60, 120);
         nodes.cluster.run(5 * SECOND);
         publish(120, 130);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(leader.hosts.repairCounts().diverged()).isEqualTo(1);
         assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower).store().state().messages()).isEqualTo(130);
@@ -99,7 +90,7 @@ class RepairTest {
         Node follower = nodes.nodes.get(nodes.follower());
         nodes.nodes.values().forEach(node -> machine(node).remove(node.equals(follower) ? 66 : 65, null, false));
         compare();
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
 
         Path folder = quarantined(follower.name).getFirst();
         assertThat(QuarantineCause.of(folder)).isEqualTo(QuarantineCause.DIVERGED);
@@ -125,7 +116,7 @@ class RepairTest {
         assertThat(back.engine.streams().diverged(id)).isTrue();
         // Long before replicas are compared.
         nodes.cluster.runUntil(() -> back.hosts.repairCounts().repaired() == 1, 10 * SECOND);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(quarantined(back.name)).map(QuarantineCause::of).containsExactly(QuarantineCause.DIVERGED);
     }
 
@@ -171,7 +162,7 @@ class RepairTest {
         publish(60, 70);
         nodes.cluster.run(5 * SECOND);
 
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower, "C").store().state().messages()).isEqualTo(70);
     }
@@ -181,7 +172,7 @@ class RepairTest {
         Node follower = nodes.nodes.get(nodes.follower());
         nodes.nodes.values().forEach(node -> machine(node).remove(node.equals(follower) ? 20 : 17, null, false));
         compare();
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower).store().load(20)).isNotNull();
     }
@@ -193,7 +184,7 @@ class RepairTest {
         compare();
         nodes.cluster.runUntil(() -> leader.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         publish(60, 70);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(machine(leader).store().load(17)).isNotNull();
     }
 
@@ -234,7 +225,7 @@ class RepairTest {
         publish(60, 80);
         nodes.cluster.runUntil(() -> back.engine.streams().all().size() == 2, 60 * SECOND);
         publish(80, 90);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(back.hosts.repairCounts().damaged()).isEqualTo(1);
         assertThat(back.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(back).store().state().messages()).isEqualTo(90);
@@ -269,7 +260,7 @@ class RepairTest {
         // Long before replicas are compared.
         nodes.cluster.runUntil(() -> back.engine.streams().all().size() == 2, 20 * SECOND);
         publish(60, 70);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         assertThat(back.hosts.repairCounts().diverged()).isZero();
         assertThat(back.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(back).id()).isEqualTo(id);
@@ -290,7 +281,7 @@ class RepairTest {
         publish(60, 80);
         nodes.cluster.runUntil(() -> back.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         publish(80, 90);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         nodes.nodes.values().forEach(node -> {
             assertThat(node.engine.streams().all()).hasSize(2);
             assertThat(machine(node).id()).isEqualTo(id);
@@ -322,12 +313,12 @@ class RepairTest {
         Node follower = nodes.nodes.get(nodes.follower());
         follower.engine.damaged(machine(follower).id(), "a.seg", "as a test wants it");
         nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == 1, 60 * SECOND);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         nodes.moveLeader(follower.name);
         publish(60, 65);
         Message got = nodes.request(SECOND, "$JS.API.DIRECT.GET.S.s.1", "");
         assertThat(got.payload()).isEqualTo("v64");
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
     }
 
     @Test
@@ -352,7 +343,7 @@ class RepairTest {
         nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == 1, 60 * SECOND);
 
         assertThat(follower.hosts.repairCounts().damaged()).isEqualTo(1);
-        assertEqualReplicas();
+        nodes.assertEqualReplicas();
         follower.checkpoint();
         assertThat(stores.scrub(read -> {})).isZero();
         assertThat(machine(follower).store().state().messages()).isEqualTo(60);

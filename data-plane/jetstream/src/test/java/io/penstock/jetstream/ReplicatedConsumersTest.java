@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,12 +25,8 @@ class ReplicatedConsumersTest {
         return EXPLICIT + ",\"filter_subject\":\"" + filter + "\"";
     }
 
-    private static int code(JsonNode answer) {
-        return answer.at("/error/err_code").asInt();
-    }
-
     private int createAt(String node, String name, String more) {
-        return code(TestingNode.json(
+        return error(TestingNode.json(
                 nodes.requestAt(node, 5 * SECOND, "$JS.API.CONSUMER.CREATE.S." + name, consumer(name, more))));
     }
 
@@ -73,7 +70,7 @@ class ReplicatedConsumersTest {
         nodes.send("$JS.API.CONSUMER.CREATE.S.narrow", box.subject, consumer("narrow", filtered("w.*.x")));
         nodes.send("$JS.API.CONSUMER.CREATE.S.wide", box.subject, consumer("wide", filtered("w.>")));
         nodes.cluster.run(SECOND);
-        assertThat(box.messages).extracting(m -> code(TestingNode.json(m))).containsExactlyInAnyOrder(0, 10100);
+        assertThat(box.messages).extracting(m -> error(TestingNode.json(m))).containsExactlyInAnyOrder(0, 10100);
         stepDown();
         assertThat(names()).hasSize(1);
     }

@@ -50,10 +50,6 @@ class RequestTakeoverTest {
         });
     }
 
-    private String leader() {
-        return cluster.info("S").at("/cluster/leader").asText();
-    }
-
     private int messages() {
         return cluster.info("S").at("/state/messages").asInt();
     }
@@ -71,7 +67,7 @@ class RequestTakeoverTest {
 
     @Test
     void answersReadsDuringATransferWhileANodeIsDown() {
-        cluster.crash(leader(), false);
+        cluster.crash(cluster.leader("S"), false);
         cluster.nodes.run(8 * SECOND);
         send(STEP_DOWN, "");
 
@@ -112,7 +108,7 @@ class RequestTakeoverTest {
         List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
         cluster.nodes.run(SECOND / 10);
         cluster.store("S.1");
-        String first = leader();
+        String first = cluster.leader("S");
 
         send(STEP_DOWN, "");
         cluster.nodes.run(SECOND);
@@ -125,7 +121,7 @@ class RequestTakeoverTest {
 
     @Test
     void doesNotRepeatAPurgeWhoseInboxWasUsedUnderAnotherLeader() {
-        String first = leader();
+        String first = cluster.leader("S");
         List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
         cluster.nodes.run(SECOND / 2);
         send(STEP_DOWN, "");
@@ -136,7 +132,7 @@ class RequestTakeoverTest {
         send(STEP_DOWN, "{\"placement\":{\"preferred\":\"" + first + "\"}}");
         cluster.nodes.run(5 * SECOND);
 
-        assertThat(leader()).as("%s", answers).isEqualTo(first);
+        assertThat(cluster.leader("S")).as("%s", answers).isEqualTo(first);
         assertThat(purged).hasSize(2);
     }
 

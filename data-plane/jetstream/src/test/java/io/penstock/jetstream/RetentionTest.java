@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,10 +30,6 @@ class RetentionTest {
         node.answer(message, box, "");
         assertThat(box.messages).hasSize(1);
         box.close();
-    }
-
-    private int code(JsonNode answer) {
-        return answer.at("/error/err_code").asInt();
     }
 
     @Test
@@ -118,18 +115,18 @@ class RetentionTest {
     void workqueueConsumersMustNotOverlap() {
         node.createStream("S", "\"subjects\":[\"w.>\"],\"retention\":\"workqueue\"");
         String explicit = "\"ack_policy\":\"explicit\"";
-        assertThat(code(node.createConsumer("S", "a", explicit + ",\"filter_subject\":\"w.*.x\"")))
+        assertThat(error(node.createConsumer("S", "a", explicit + ",\"filter_subject\":\"w.*.x\"")))
                 .isZero();
-        assertThat(code(node.createConsumer("S", "b", explicit + ",\"filter_subject\":\"w.>\"")))
+        assertThat(error(node.createConsumer("S", "b", explicit + ",\"filter_subject\":\"w.>\"")))
                 .isEqualTo(10100);
-        assertThat(code(node.createConsumer("S", "b", explicit))).isEqualTo(10099);
-        assertThat(code(node.createConsumer("S", "b", explicit + ",\"filter_subject\":\"w.y.z\"")))
+        assertThat(error(node.createConsumer("S", "b", explicit))).isEqualTo(10099);
+        assertThat(error(node.createConsumer("S", "b", explicit + ",\"filter_subject\":\"w.y.z\"")))
                 .isZero();
-        assertThat(code(node.createConsumer("S", "a", explicit + ",\"filter_subject\":\"w.>\"")))
+        assertThat(error(node.createConsumer("S", "a", explicit + ",\"filter_subject\":\"w.>\"")))
                 .isEqualTo(10100);
-        assertThat(code(node.createConsumer("S", "d", "\"ack_policy\":\"none\"")))
+        assertThat(error(node.createConsumer("S", "d", "\"ack_policy\":\"none\"")))
                 .isEqualTo(10084);
-        assertThat(code(node.createConsumer("S", "d", explicit + ",\"deliver_policy\":\"new\"")))
+        assertThat(error(node.createConsumer("S", "d", explicit + ",\"deliver_policy\":\"new\"")))
                 .isEqualTo(10101);
     }
 
@@ -145,7 +142,7 @@ class RetentionTest {
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", box.subject, "{\"batch\":100,\"expires\":10000000000}");
         node.loop.advance(SECOND);
         assertThat(advisories.messages).hasSize(10);
-        assertThat(code(node.publish("w", "x"))).isEqualTo(10077);
+        assertThat(error(node.publish("w", "x"))).isEqualTo(10077);
         node.api("STREAM.PURGE.S", "");
         assertThat(node.publish("w", "x").get("seq").asInt()).isEqualTo(11);
     }
@@ -178,7 +175,7 @@ class RetentionTest {
                 .isZero();
         assertThat(node.api("STREAM.PURGE.S", "{\"seq\":3}").get("purged").asInt())
                 .isEqualTo(2);
-        assertThat(code(node.api("STREAM.PURGE.S", "{\"seq\":3,\"keep\":1}"))).isEqualTo(10003);
+        assertThat(error(node.api("STREAM.PURGE.S", "{\"seq\":3,\"keep\":1}"))).isEqualTo(10003);
         assertThat(node.api("STREAM.PURGE.S", "{\"filter\":\"s.0\"}")
                         .get("purged")
                         .asInt())
@@ -216,20 +213,20 @@ class RetentionTest {
                 new io.penstock.broker.internal.JetStreamLimits(0, 400, 2, 3, -1, -1, -1, false, java.util.Map.of());
         TestingNode limited = node;
         limited.crash();
-        assertThat(code(node.createStream("M", "\"storage\":\"memory\""))).isEqualTo(10028);
-        assertThat(code(node.createStream("B", "\"max_bytes\":500"))).isEqualTo(10047);
+        assertThat(error(node.createStream("M", "\"storage\":\"memory\""))).isEqualTo(10028);
+        assertThat(error(node.createStream("B", "\"max_bytes\":500"))).isEqualTo(10047);
         node.createStream("S", "\"subjects\":[\"s\"]");
         node.createStream("T", "");
-        assertThat(code(node.createStream("U", ""))).isEqualTo(10027);
+        assertThat(error(node.createStream("U", ""))).isEqualTo(10027);
         int stored = 0;
-        while (code(node.publish("s", "x".repeat(50))) == 0) {
+        while (error(node.publish("s", "x".repeat(50))) == 0) {
             stored++;
         }
-        assertThat(code(node.publish("s", "x".repeat(50)))).isEqualTo(10002);
+        assertThat(error(node.publish("s", "x".repeat(50)))).isEqualTo(10002);
         assertThat(stored).isBetween(3, 8);
         for (int i = 0; i < 3; i++) {
-            assertThat(code(node.createConsumer("S", "c" + i, ""))).isZero();
+            assertThat(error(node.createConsumer("S", "c" + i, ""))).isZero();
         }
-        assertThat(code(node.createConsumer("S", "c4", ""))).isEqualTo(10026);
+        assertThat(error(node.createConsumer("S", "c4", ""))).isEqualTo(10026);
     }
 }

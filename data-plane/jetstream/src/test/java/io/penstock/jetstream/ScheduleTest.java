@@ -19,25 +19,11 @@ import org.junit.jupiter.api.Test;
 class ScheduleTest {
     private final TestingNode node = new TestingNode().start();
 
-    private JsonNode create(String name, String more) {
-        JsonNode made = node.createStream(name, json(more));
-        node.loop.runAll();
-        return made;
-    }
-
-    private JsonNode update(String name, String more) {
-        return node.api("STREAM.UPDATE." + name, json("{'name':'" + name + "'," + more + "}"));
-    }
-
-    private List<String> payloads(String name) {
-        return Stored.payloads(node.stream(name));
-    }
-
     private static final String CONFIG = "'subjects':['s.*','t.*'],'allow_msg_schedules':true,'allow_msg_ttl':true";
 
     @BeforeEach
     void scheduleStream() {
-        create("S", CONFIG);
+        node.create("S", CONFIG);
     }
 
     private JsonNode schedule(String subject, String pattern, String... more) {
@@ -86,10 +72,10 @@ class ScheduleTest {
         schedule("s.a", "@every 10s");
         node.loop.advance(35 * SECOND);
         assertThat(fired()).hasSize(3);
-        update("S", CONFIG + ",'metadata':{'penstock.suspended':'true'}");
+        node.update("S", CONFIG + ",'metadata':{'penstock.suspended':'true'}");
         node.loop.advance(100 * SECOND);
         assertThat(fired()).hasSize(3);
-        update("S", CONFIG);
+        node.update("S", CONFIG);
         node.loop.advance(9 * SECOND);
         assertThat(fired()).hasSize(4);
     }
@@ -152,19 +138,19 @@ class ScheduleTest {
         node.publish("t.plain", "stays");
         assertThat(error(node.publish("t.x", "", "Nats-Scheduler", "t.plain", "Nats-Schedule-Next", "purge")))
                 .isEqualTo(10212);
-        assertThat(payloads("S")).containsExactly("stays");
-        assertThat(error(update("S", "'subjects':['s.*'],'allow_msg_ttl':true")))
+        assertThat(node.payloads("S")).containsExactly("stays");
+        assertThat(error(node.update("S", "'subjects':['s.*'],'allow_msg_ttl':true")))
                 .isEqualTo(10052);
     }
 
     @Test
     void anAtomicBatchSetsSchedules() {
-        update("S", CONFIG + ",'allow_atomic':true");
+        node.update("S", CONFIG + ",'allow_atomic':true");
         assertThat(error(schedule(
                         "s.a", in(5), "Nats-Batch-Id", "b", "Nats-Batch-Sequence", "1", "Nats-Batch-Commit", "1")))
                 .isZero();
         node.loop.advance(6 * SECOND);
-        assertThat(payloads("S")).containsExactly("s.a");
+        assertThat(node.payloads("S")).containsExactly("s.a");
         assertThat(fired()).hasSize(1);
     }
 
@@ -183,11 +169,11 @@ class ScheduleTest {
     @Test
     void reportsAFiringThatTheStreamRefuses() {
         schedule("s.a", in(5));
-        update("S", CONFIG + ",'max_msg_size':10");
+        node.update("S", CONFIG + ",'max_msg_size':10");
         node.loop.advance(60 * SECOND);
         assertThat(status().get("failed").asInt()).isEqualTo(1);
         assertThat(error(status())).isEqualTo(10054);
-        assertThat(payloads("S")).containsExactly("s.a");
+        assertThat(node.payloads("S")).containsExactly("s.a");
     }
 
     @Test
@@ -218,23 +204,23 @@ class ScheduleTest {
 
     @Test
     void firesInAStreamInMemory() {
-        create("M", "'subjects':['m.*'],'allow_msg_schedules':true,'storage':'memory'");
+        node.create("M", "'subjects':['m.*'],'allow_msg_schedules':true,'storage':'memory'");
         node.publish("m.a", "x", "Nats-Schedule", "@every 1s", "Nats-Schedule-Target", "m.b");
         node.loop.advance(3 * SECOND + SECOND / 2);
-        assertThat(payloads("M")).hasSize(4);
+        assertThat(node.payloads("M")).hasSize(4);
     }
 
     @Test
     void aPromotedMirrorGoesOnWithItsOriginsSchedules() {
-        create("M", "'mirror':{'name':'S'}");
+        node.create("M", "'mirror':{'name':'S'}");
         schedule("s.a", "@every 10s");
         schedule("s.b", in(5));
         node.loop.advance(15 * SECOND);
         node.api("STREAM.DELETE.S", "");
-        update("M", CONFIG);
+        node.update("M", CONFIG);
         node.loop.advance(4 * SECOND);
-        assertThat(payloads("M")).containsExactly("s.a", "s.b", "s.b", "s.a");
+        assertThat(node.payloads("M")).containsExactly("s.a", "s.b", "s.b", "s.a");
         node.loop.advance(2 * SECOND);
-        assertThat(payloads("M")).hasSize(5);
+        assertThat(node.payloads("M")).hasSize(5);
     }
 }

@@ -50,16 +50,12 @@ class SharedGroupTransferTest {
         return TestingNode.json(cluster.request(accountB, 5 * SECOND, "$JS.API." + subject, body));
     }
 
-    private String leader() {
-        return cluster.info("S").at("/cluster/leader").asText();
-    }
-
     private JsonNode stepDown(String body) {
         return apiOfB("STREAM.LEADER.STEPDOWN." + neighbour, body);
     }
 
     private void transfer(Cause cause) {
-        String before = leader();
+        String before = cluster.leader("S");
         switch (cause) {
             case STEP_DOWN -> assertThat(error(stepDown(""))).isZero();
             case SHUTDOWN -> {
@@ -68,7 +64,7 @@ class SharedGroupTransferTest {
             }
             case BALANCER -> cluster.nodes.run(8 * SECOND);
         }
-        assertThat(leader()).isNotEqualTo(before);
+        assertThat(cluster.leader("S")).isNotEqualTo(before);
     }
 
     private List<Message> send(String subject, String reply, String body, String... headers) {
@@ -133,7 +129,7 @@ class SharedGroupTransferTest {
     void aFastBatchAtFullSpeedLosesNothing() {
         List<Message> answers = new ArrayList<>();
         cluster.client.subscribe("i.>", message -> answers.add(Message.of(message)));
-        String first = leader();
+        String first = cluster.leader("S");
         TestingTraffic client = cluster.members.get(first).traffic;
         for (int i = 1; i <= 600; i++) {
             String reply = fastReply(i, i == 1 ? 0 : i == 600 ? 2 : 1);
@@ -149,7 +145,7 @@ class SharedGroupTransferTest {
         client.read();
         cluster.nodes.run(SECOND);
 
-        assertThat(leader()).isNotEqualTo(first);
+        assertThat(cluster.leader("S")).isNotEqualTo(first);
         assertThat(answers).noneMatch(answer -> answer.payload().contains("error"));
         assertThat(answers.getLast().payload()).contains("\"count\":600");
         assertThat(cluster.info("S").at("/state/messages").asInt()).isEqualTo(600);
@@ -222,13 +218,13 @@ class SharedGroupTransferTest {
 
     @Test
     void aStepDownDoesNotChooseAFullNode() {
-        String first = leader();
+        String first = cluster.leader("S");
         String full = cluster.info("S").at("/cluster/replicas/0/name").asText();
         cluster.members.get(full).host.hosts().accounts().stored(false, 8 << 20);
 
         assertThat(error(stepDown("{\"placement\":{\"preferred\":\"" + full + "\"}}")))
                 .isEqualTo(10009);
-        assertThat(leader()).isEqualTo(first);
+        assertThat(cluster.leader("S")).isEqualTo(first);
         for (int i = 0; i < 3; i++) {
             transfer(Cause.STEP_DOWN);
             assertThat(cluster.store("S.a")).isZero();

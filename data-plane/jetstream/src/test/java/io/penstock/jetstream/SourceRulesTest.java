@@ -1,7 +1,6 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
-import static io.penstock.jetstream.Stored.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,16 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SourceRulesTest {
     private final TestingNode node = new TestingNode().start();
-
-    private JsonNode create(String name, String more) {
-        JsonNode made = node.createStream(name, json(more));
-        node.loop.runAll();
-        return made;
-    }
-
-    private JsonNode update(String name, String more) {
-        return node.api("STREAM.UPDATE." + name, json("{'name':'" + name + "'," + more + "}"));
-    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -59,36 +48,36 @@ class SourceRulesTest {
         0     | 'sources':[{'name':'O','filter_subject':'a'},{'name':'O','filter_subject':'b'},{'name':'later'}]
         """)
     void answersAConfigurationWith(int code, String config) {
-        create("O", "'max_msg_size':100");
-        assertThat(error(create("X", config))).isEqualTo(code);
+        node.create("O", "'max_msg_size':100");
+        assertThat(error(node.create("X", config))).isEqualTo(code);
     }
 
     @Test
     void aCopyGetsNoSubjectAndNoDuplicateWindowAndAMirrorItsOriginsDirectGet() {
-        create("O", "'allow_direct':true");
-        JsonNode config = create("M", "'mirror':{'name':'O'}").get("config");
+        node.create("O", "'allow_direct':true");
+        JsonNode config = node.create("M", "'mirror':{'name':'O'}").get("config");
         assertThat(config.has("subjects")).isFalse();
         assertThat(config.path("duplicate_window").asLong()).isZero();
         assertThat(config.get("mirror_direct").asBoolean()).isTrue();
-        assertThat(error(update("M", "'mirror':{'name':'O','opt_start_seq':2}")))
+        assertThat(error(node.update("M", "'mirror':{'name':'O','opt_start_seq':2}")))
                 .isEqualTo(10055);
-        assertThat(error(update("O", "'mirror':{'name':'P'}"))).isEqualTo(10055);
-        assertThat(error(update("MISSING", "'mirror':{'name':'a.b'}"))).isEqualTo(10142);
+        assertThat(error(node.update("O", "'mirror':{'name':'P'}"))).isEqualTo(10055);
+        assertThat(error(node.update("MISSING", "'mirror':{'name':'a.b'}"))).isEqualTo(10142);
     }
 
     @Test
     void refusesCyclesButNotStreamsThatExchangeDifferentSubjects() {
-        create("A", "'subjects':['a'],'sources':[{'name':'B','filter_subject':'b'}]");
-        assertThat(error(create("B", "'subjects':['b'],'sources':[{'name':'A','filter_subject':'a'}]")))
+        node.create("A", "'subjects':['a'],'sources':[{'name':'B','filter_subject':'b'}]");
+        assertThat(error(node.create("B", "'subjects':['b'],'sources':[{'name':'A','filter_subject':'a'}]")))
                 .isZero();
-        assertThat(update("A", "'subjects':['a'],'sources':[{'name':'B'}]")
+        assertThat(node.update("A", "'subjects':['a'],'sources':[{'name':'B'}]")
                         .at("/error/description")
                         .asText())
                 .isEqualTo("detected cycle");
-        create("C", "'mirror':{'name':'D'}");
-        create("D", "'sources':[{'name':'E'}]");
-        assertThat(error(create("E", "'sources':[{'name':'C'}]"))).isEqualTo(10052);
-        assertThat(error(create("DIAMOND", "'sources':[{'name':'D'},{'name':'C'}]")))
+        node.create("C", "'mirror':{'name':'D'}");
+        node.create("D", "'sources':[{'name':'E'}]");
+        assertThat(error(node.create("E", "'sources':[{'name':'C'}]"))).isEqualTo(10052);
+        assertThat(error(node.create("DIAMOND", "'sources':[{'name':'D'},{'name':'C'}]")))
                 .isZero();
     }
 
@@ -97,9 +86,9 @@ class SourceRulesTest {
         Function<Integer, String> sources = count -> IntStream.range(0, count)
                 .mapToObj(i -> "{'name':'O" + i + "'}")
                 .collect(Collectors.joining(",", "'sources':[", "]"));
-        assertThat(error(create("X", sources.apply(SourcePositions.MAX_SOURCES + 1))))
+        assertThat(error(node.create("X", sources.apply(SourcePositions.MAX_SOURCES + 1))))
                 .isEqualTo(10052);
-        assertThat(error(create("X", sources.apply(SourcePositions.MAX_SOURCES))))
+        assertThat(error(node.create("X", sources.apply(SourcePositions.MAX_SOURCES))))
                 .isZero();
     }
 
@@ -110,9 +99,9 @@ class SourceRulesTest {
         Function<Integer, String> sources = count -> IntStream.range(0, count)
                 .mapToObj(i -> "{'name':'O" + i + "','subject_transforms':[" + transforms + "]}")
                 .collect(Collectors.joining(",", "'sources':[", "]"));
-        assertThat(error(create("X", "'mirror':{'name':'O','subject_transforms':[{'src':'more'}," + transforms + "]}")))
+        assertThat(error(node.create("X", "'mirror':{'name':'O','subject_transforms':[{'src':'more'}," + transforms + "]}")))
                 .isEqualTo(10052);
-        assertThat(error(create("X", sources.apply(17)))).isEqualTo(10052);
-        assertThat(error(create("X", sources.apply(16)))).isZero();
+        assertThat(error(node.create("X", sources.apply(17)))).isEqualTo(10052);
+        assertThat(error(node.create("X", sources.apply(16)))).isZero();
     }
 }

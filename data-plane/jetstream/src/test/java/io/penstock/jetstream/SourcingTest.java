@@ -24,20 +24,6 @@ import org.junit.jupiter.api.Test;
 class SourcingTest {
     private final TestingNode node = new TestingNode().start();
 
-    private JsonNode create(String name, String more) {
-        JsonNode made = node.createStream(name, json(more));
-        node.loop.runAll();
-        return made;
-    }
-
-    private JsonNode update(String name, String more) {
-        return node.api("STREAM.UPDATE." + name, json("{'name':'" + name + "'," + more + "}"));
-    }
-
-    private List<String> payloads(String name) {
-        return Stored.payloads(node.stream(name));
-    }
-
     private void publish(String subject, String... payloads) {
         for (String payload : payloads) {
             node.publish(subject, payload);
@@ -59,11 +45,11 @@ class SourcingTest {
 
     @Test
     void aMirrorKeepsSequencesTimesAndGaps() {
-        create("O", "'subjects':['o.*']");
+        node.create("O", "'subjects':['o.*']");
         publish("o.a", "1", "2", "3");
         node.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
         node.loop.advance(SECOND);
-        create("M", "'mirror':{'name':'O'}");
+        node.create("M", "'mirror':{'name':'O'}");
         node.publish("o.b", "4", "Nats-Expected-Last-Sequence", "3");
         assertThat(Stored.messages(node.stream("M")))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("headers")
@@ -78,8 +64,8 @@ class SourcingTest {
 
     @Test
     void skipsAGapOfAnyLengthInOneStep() {
-        create("O", "'first_seq':5000000000001");
-        create("M", "'mirror':{'name':'O'}");
+        node.create("O", "'first_seq':5000000000001");
+        node.create("M", "'mirror':{'name':'O'}");
         assertThat(node.api("STREAM.INFO.M", "").at("/state/first_seq").asLong())
                 .isEqualTo(5000000000001L);
         publish("O", "1");
@@ -93,17 +79,17 @@ class SourcingTest {
 
     @Test
     void beginsAtASequenceOrATimeAndFiltersAndTransforms() {
-        create("O", "'subjects':['o.*']");
+        node.create("O", "'subjects':['o.*']");
         publish("o.a", "1", "2");
         node.loop.advance(SECOND);
         String time = GoTime.format(node.loop.now());
         publish("o.b", "3");
         publish("o.c", "4");
-        create("SEQ", "'mirror':{'name':'O','opt_start_seq':2,'filter_subject':'o.a'}");
-        create("TIME", "'sources':[{'name':'O','opt_start_time':'" + time + "'}]");
-        create("MAP", "'sources':[{'name':'O','subject_transforms':[{'src':'o.b','dest':'x'},{'src':'o.c'}]}]");
-        assertThat(payloads("SEQ")).containsExactly("2");
-        assertThat(payloads("TIME")).containsExactly("3", "4");
+        node.create("SEQ", "'mirror':{'name':'O','opt_start_seq':2,'filter_subject':'o.a'}");
+        node.create("TIME", "'sources':[{'name':'O','opt_start_time':'" + time + "'}]");
+        node.create("MAP", "'sources':[{'name':'O','subject_transforms':[{'src':'o.b','dest':'x'},{'src':'o.c'}]}]");
+        assertThat(node.payloads("SEQ")).containsExactly("2");
+        assertThat(node.payloads("TIME")).containsExactly("3", "4");
         List<StoredMessage> mapped = Stored.messages(node.stream("MAP"));
         assertThat(mapped).extracting(StoredMessage::subject).containsExactly("x", "o.c");
         assertThat(Stored.header(mapped.getFirst(), "Nats-Stream-Source"))
@@ -112,9 +98,9 @@ class SourcingTest {
 
     @Test
     void aChainKeepsOnlyTheLastSourceHeaderAndRepublishes() {
-        create("O", "");
-        create("A", "'sources':[{'name':'O'}]");
-        create("B", "'sources':[{'name':'A'}],'republish':{'src':'O','dest':'seen'}");
+        node.create("O", "");
+        node.create("A", "'sources':[{'name':'O'}]");
+        node.create("B", "'sources':[{'name':'A'}],'republish':{'src':'O','dest':'seen'}");
         TestingNode.Inbox seen = node.inbox("seen");
         publish("O", "1");
         assertThat(seen.take().headers())
@@ -124,8 +110,8 @@ class SourcingTest {
 
     @Test
     void copiesNothingTwiceAfterACrashThoughItsMessagesAreGone() {
-        create("O", "");
-        create("T", "'sources':[{'name':'O'}]");
+        node.create("O", "");
+        node.create("T", "'sources':[{'name':'O'}]");
         publish("O", "1", "2");
         node.api("STREAM.PURGE.T", "");
         node.checkpoint();
@@ -133,88 +119,88 @@ class SourcingTest {
         node.crash();
         publish("O", "4");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("3", "4");
+        assertThat(node.payloads("T")).containsExactly("3", "4");
         assertThat(node.api("STREAM.INFO.T", "").at("/sources/0/seq").asLong()).isEqualTo(4);
     }
 
     @Test
     void aSourceThatIsAddedAgainGoesOnUnlessItsMessagesWerePurged() {
-        create("O", "");
-        create("T", "'sources':[{'name':'O'}]");
+        node.create("O", "");
+        node.create("T", "'sources':[{'name':'O'}]");
         publish("O", "1");
-        update("T", "'subjects':['t']");
+        node.update("T", "'subjects':['t']");
         publish("O", "2");
-        assertThat(payloads("T")).containsExactly("1");
-        update("T", "'sources':[{'name':'O'}]");
-        assertThat(payloads("T")).containsExactly("1", "2");
-        update("T", "'subjects':['t']");
+        assertThat(node.payloads("T")).containsExactly("1");
+        node.update("T", "'sources':[{'name':'O'}]");
+        assertThat(node.payloads("T")).containsExactly("1", "2");
+        node.update("T", "'subjects':['t']");
         node.api("STREAM.PURGE.T", "");
-        update("T", "'sources':[{'name':'O'}]");
-        assertThat(payloads("T")).containsExactly("1", "2");
+        node.update("T", "'sources':[{'name':'O'}]");
+        assertThat(node.payloads("T")).containsExactly("1", "2");
     }
 
     @Test
     void resumesWithinTwoSecondsOfItsOriginsReturn() {
-        create("T", "'sources':[{'name':'O'}]");
+        node.create("T", "'sources':[{'name':'O'}]");
         node.loop.advance(60 * SECOND);
         assertThat(stall("T")).isEqualTo("origin_missing");
         assertThat(status("T").get("lag_time").asLong()).isGreaterThan(59 * SECOND);
         assertThat(error(node.api("STREAM.INFO.T", "").at("/sources/0"))).isEqualTo(10059);
-        create("O", "");
+        node.create("O", "");
         publish("O", "1", "2");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("1", "2");
+        assertThat(node.payloads("T")).containsExactly("1", "2");
 
         node.api("STREAM.DELETE.O", "");
-        create("O", "");
+        node.create("O", "");
         publish("O", "a", "b", "c");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("1", "2", "a", "b", "c");
+        assertThat(node.payloads("T")).containsExactly("1", "2", "a", "b", "c");
         assertThat(stall("T")).isEmpty();
     }
 
     @Test
     void noticesThatAnOriginInMemoryBeganAnew() {
-        create("O", "'storage':'memory'");
-        create("T", "'sources':[{'name':'O'}]");
+        node.create("O", "'storage':'memory'");
+        node.create("T", "'sources':[{'name':'O'}]");
         publish("O", "1", "2");
         node.loop.advance(SECOND);
         node.crash();
         publish("O", "a");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("1", "2", "a");
+        assertThat(node.payloads("T")).containsExactly("1", "2", "a");
     }
 
     @Test
     void aMirrorStallsAtARecreatedOriginUnlessThatContinuesItsSequences() {
-        create("O", "");
-        create("M", "'mirror':{'name':'O'}");
+        node.create("O", "");
+        node.create("M", "'mirror':{'name':'O'}");
         publish("O", "1", "2");
         node.loop.advance(SECOND);
         node.api("STREAM.DELETE.O", "");
-        create("O", "");
+        node.create("O", "");
         publish("O", "a", "b", "c");
         twoSeconds();
         assertThat(stall("M")).isEqualTo("origin_recreated");
         node.api("STREAM.DELETE.O", "");
-        create("O", "'first_seq':3");
+        node.create("O", "'first_seq':3");
         publish("O", "3");
         twoSeconds();
-        assertThat(payloads("M")).containsExactly("1", "2", "3");
+        assertThat(node.payloads("M")).containsExactly("1", "2", "3");
     }
 
     @Test
     void aWorkQueueKeepsItsMessagesUntilTheCopyIsCommitted() {
-        create("Q", "'retention':'workqueue'");
-        create("T", "'sources':[{'name':'Q'}],'persist_mode':'async'");
+        node.create("Q", "'retention':'workqueue'");
+        node.create("T", "'sources':[{'name':'Q'}],'persist_mode':'async'");
         node.logOf("T").hold();
         publish("Q", "1", "2");
         node.loop.advance(10 * SECOND);
-        assertThat(payloads("Q")).hasSize(2);
+        assertThat(node.payloads("Q")).hasSize(2);
         node.logOf("T").release();
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("1", "2");
-        assertThat(payloads("Q")).isEmpty();
+        assertThat(node.payloads("T")).containsExactly("1", "2");
+        assertThat(node.payloads("Q")).isEmpty();
         assertThat(node.logOf("T").asyncProposals()).isZero();
         node.api("STREAM.DELETE.T", "");
         assertThat(node.stream("Q").machine().consumers()).isEmpty();
@@ -222,43 +208,43 @@ class SourcingTest {
 
     @Test
     void copiesThroughAConsumerThatTheOwnerMade() {
-        create("O", "'retention':'interest'");
+        node.create("O", "'retention':'interest'");
         node.createConsumer(
                 "O",
                 "c",
                 json(
                         "'deliver_subject':'d','ack_policy':'flow_control','flow_control':true,'idle_heartbeat':1000000000"));
         node.createConsumer("O", "plain", json("'deliver_subject':'e'"));
-        create("WRONG", "'mirror':{'name':'O','consumer':{'name':'plain','deliver_subject':'e'}}");
+        node.create("WRONG", "'mirror':{'name':'O','consumer':{'name':'plain','deliver_subject':'e'}}");
         assertThat(error(status("WRONG"))).isEqualTo(10214);
         publish("O", "1");
-        create("T", "'sources':[{'name':'O','consumer':{'name':'c','deliver_subject':'d'}}]");
+        node.create("T", "'sources':[{'name':'O','consumer':{'name':'c','deliver_subject':'d'}}]");
         node.crash();
         publish("O", "2");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("1", "2");
+        assertThat(node.payloads("T")).containsExactly("1", "2");
         node.api("STREAM.DELETE.T", "");
         assertThat(node.stream("O").machine().consumer("c")).isNotNull();
     }
 
     @Test
     void anOriginThatChangesToInterestKeepsWhatItsCopiesLack() {
-        create("O", "'retention':'limits'");
-        create("T", "'sources':[{'name':'O'}],'max_msgs':2,'discard':'new'");
-        create("M", "'mirror':{'name':'O'}");
+        node.create("O", "'retention':'limits'");
+        node.create("T", "'sources':[{'name':'O'}],'max_msgs':2,'discard':'new'");
+        node.create("M", "'mirror':{'name':'O'}");
         publish("O", "1", "2", "3");
-        assertThat(update("O", "'retention':'interest'").has("error")).isFalse();
+        assertThat(node.update("O", "'retention':'interest'").has("error")).isFalse();
         publish("O", "4");
         node.loop.advance(20 * SECOND);
-        assertThat(payloads("T")).containsExactly("1", "2");
-        assertThat(payloads("M")).containsExactly("1", "2", "3", "4");
-        assertThat(payloads("O")).contains("3", "4");
+        assertThat(node.payloads("T")).containsExactly("1", "2");
+        assertThat(node.payloads("M")).containsExactly("1", "2", "3", "4");
+        assertThat(node.payloads("O")).contains("3", "4");
         node.crash();
         twoSeconds();
         node.api("STREAM.PURGE.T", "");
         node.loop.advance(10 * SECOND);
-        assertThat(payloads("T")).containsExactly("3", "4");
-        assertThat(payloads("O")).isEmpty();
+        assertThat(node.payloads("T")).containsExactly("3", "4");
+        assertThat(node.payloads("O")).isEmpty();
         node.api("STREAM.DELETE.T", "");
         node.api("STREAM.DELETE.M", "");
         assertThat(node.stream("O").machine().consumers()).isEmpty();
@@ -266,36 +252,36 @@ class SourcingTest {
 
     @Test
     void aFullStreamStallsTheCopyAndTakesTheRestAsRoomIsMade() {
-        create("Q", "'retention':'workqueue'");
+        node.create("Q", "'retention':'workqueue'");
         publish("Q", "1", "2", "3", "4", "5");
-        create("T", "'sources':[{'name':'Q'}],'max_msgs':2,'discard':'new'");
+        node.create("T", "'sources':[{'name':'Q'}],'max_msgs':2,'discard':'new'");
         node.loop.advance(10 * SECOND);
         assertThat(stall("T")).isEqualTo("stream_full");
         assertThat(status("T").get("lag").asLong()).isEqualTo(3);
-        assertThat(payloads("Q")).contains("3", "4", "5");
+        assertThat(node.payloads("Q")).contains("3", "4", "5");
         node.api("STREAM.PURGE.T", "");
-        assertThat(payloads("T")).containsExactly("3", "4");
+        assertThat(node.payloads("T")).containsExactly("3", "4");
         node.api("STREAM.PURGE.T", "");
         twoSeconds();
-        assertThat(payloads("T")).containsExactly("5");
-        assertThat(payloads("Q")).isEmpty();
+        assertThat(node.payloads("T")).containsExactly("5");
+        assertThat(node.payloads("Q")).isEmpty();
         assertThat(stall("T")).isEmpty();
     }
 
     @Test
     void fillsTheAccountsLimitAndGoesOnWhenItIsRaised() {
-        create("O", "");
+        node.create("O", "");
         for (int i = 0; i < 20; i++) {
             publish("O", "x".repeat(1000));
         }
         node.hosts.enable("A", node.client, new JetStreamLimits(-1, 30_000, -1, -1, -1, -1, -1, false, Map.of()));
-        create("M", "'mirror':{'name':'O'}");
+        node.create("M", "'mirror':{'name':'O'}");
         twoSeconds();
         assertThat(stall("M")).isEqualTo("account_limit");
-        assertThat(payloads("M")).hasSize(9);
+        assertThat(node.payloads("M")).hasSize(9);
         node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
         twoSeconds();
-        assertThat(payloads("M")).hasSize(20);
+        assertThat(node.payloads("M")).hasSize(20);
     }
 
     @Test
@@ -313,43 +299,43 @@ class SourcingTest {
             }
         };
         node.crash();
-        create("O", "'storage':'memory'");
-        create("M", "'mirror':{'name':'O'}");
+        node.create("O", "'storage':'memory'");
+        node.create("M", "'mirror':{'name':'O'}");
         full[0] = true;
         publish("O", "1", "2");
         twoSeconds();
         assertThat(stall("M")).isEqualTo("storage_full");
         full[0] = false;
         twoSeconds();
-        assertThat(payloads("M")).containsExactly("1", "2");
+        assertThat(node.payloads("M")).containsExactly("1", "2");
     }
 
     @Test
     void waitsAtAMessageThatIsTooLargeUntilTheOriginDeletesIt() {
-        create("O", "");
-        create("M", "'mirror':{'name':'O'},'max_msg_size':5");
+        node.create("O", "");
+        node.create("M", "'mirror':{'name':'O'},'max_msg_size':5");
         publish("O", "1", "too large", "3");
         twoSeconds();
         assertThat(stall("M")).isEqualTo("message_refused");
         assertThat(node.stream("O").machine().consumers())
                 .as("left by the attempts")
                 .isEmpty();
-        assertThat(payloads("M")).containsExactly("1");
+        assertThat(node.payloads("M")).containsExactly("1");
         node.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
         twoSeconds();
-        assertThat(payloads("M")).containsExactly("1", "3");
+        assertThat(node.payloads("M")).containsExactly("1", "3");
         assertThat(stall("M")).isEmpty();
     }
 
     @Test
     void aPromotedMirrorKnowsTheIdsOfItsOrigin() {
-        create("O", "");
-        create("M", "'mirror':{'name':'O'}");
+        node.create("O", "");
+        node.create("M", "'mirror':{'name':'O'}");
         node.publish("O", "1", "Nats-Msg-Id", "x");
         node.checkpoint();
         node.crash();
         node.api("STREAM.DELETE.O", "");
-        assertThat(update("M", "'subjects':['O']").has("mirror")).isFalse();
+        assertThat(node.update("M", "'subjects':['O']").has("mirror")).isFalse();
         assertThat(node.publish("O", "1", "Nats-Msg-Id", "x").get("duplicate").asBoolean())
                 .isTrue();
         assertThat(node.publish("O", "2").get("seq").asLong()).isEqualTo(2);
@@ -358,12 +344,12 @@ class SourcingTest {
     @Test
     void aMirrorOfABucketFollowsRollUpsAndAnswersForItsMissingOrigin() {
         String bucket = "'max_msgs_per_subject':5,'allow_rollup_hdrs':true,'discard':'new',";
-        create("KV_a", bucket + "'subjects':['$KV.a.>'],'allow_direct':true");
-        create("KV_b", bucket + "'mirror':{'name':'KV_a'}");
+        node.create("KV_a", bucket + "'subjects':['$KV.a.>'],'allow_direct':true");
+        node.create("KV_b", bucket + "'mirror':{'name':'KV_a'}");
         publish("$KV.a.gone", "1", "2");
         publish("$KV.a.k", "v");
         node.publish("$KV.a.gone", "", "KV-Operation", "PURGE", "Nats-Rollup", "sub");
-        assertThat(payloads("KV_b")).containsExactly("v", "");
+        assertThat(node.payloads("KV_b")).containsExactly("v", "");
         node.api("STREAM.DELETE.KV_a", "");
         TestingNode.Message value = node.request("$JS.API.DIRECT.GET.KV_a.$KV.a.k", "");
         assertThat(value.payload()).isEqualTo("v");
@@ -376,29 +362,29 @@ class SourcingTest {
 
     @Test
     void aSuspendedStreamKeepsItsPosition() {
-        create("O", "");
-        create("T", "'sources':[{'name':'O'}]");
+        node.create("O", "");
+        node.create("T", "'sources':[{'name':'O'}]");
         publish("O", "1");
-        update("T", "'sources':[{'name':'O'}],'metadata':{'penstock.suspended':'true'}");
+        node.update("T", "'sources':[{'name':'O'}],'metadata':{'penstock.suspended':'true'}");
         node.api("STREAM.PURGE.T", "");
         publish("O", "2");
         twoSeconds();
         assertThat(stall("T")).isEqualTo("suspended");
-        assertThat(payloads("T")).isEmpty();
-        update("T", "'sources':[{'name':'O'}]");
-        assertThat(payloads("T")).containsExactly("2");
+        assertThat(node.payloads("T")).isEmpty();
+        node.update("T", "'sources':[{'name':'O'}]");
+        assertThat(node.payloads("T")).containsExactly("2");
     }
 
     @Test
     void catchesUpInFewRecordsAndThenWritesNothingAndHoldsNothing() {
-        create("O", "");
+        node.create("O", "");
         for (int i = 0; i < 30_000; i++) {
             node.send("O", null, "x".repeat(128));
             if (i % 1000 == 0) {
                 node.loop.runAll();
             }
         }
-        create("M", "'mirror':{'name':'O'}");
+        node.create("M", "'mirror':{'name':'O'}");
         assertThat(node.stream("M").machine().store().state().messages()).isEqualTo(30_000);
         long entries = node.logOf("M").lastIndex();
         assertThat(entries).isLessThan(300);
@@ -411,7 +397,7 @@ class SourcingTest {
 
     @Test
     void countsDiscardedMessagesAndRefusalsThatNobodyHeard() {
-        create("O", "'max_msgs':2,'max_msg_size':5");
+        node.create("O", "'max_msgs':2,'max_msg_size':5");
         publish("O", "1", "2", "3", "too large");
         node.send("O", null, "too large");
         JsonNode status = node.api("STREAM.STATUS.O", "");
@@ -426,8 +412,8 @@ class SourcingTest {
                 .build();
         node.crash();
         List<String> names = IntStream.range(0, 20).mapToObj(i -> "M" + i).toList();
-        names.forEach(name -> create(name, "'mirror':{'name':'O'},'max_msgs':1"));
-        create("O", "");
+        names.forEach(name -> node.create(name, "'mirror':{'name':'O'},'max_msgs':1"));
+        node.create("O", "");
         for (int i = 0; i < 10; i++) {
             publish("O", "x".repeat(100_000));
         }
@@ -444,7 +430,7 @@ class SourcingTest {
 
     @Test
     void anotherAccountNeitherCopiesNorSeesAStream() {
-        create("O", "'allow_msg_schedules':true");
+        node.create("O", "'allow_msg_schedules':true");
         publish("O", "secret");
         TestingInternalClient other = new TestingInternalClient("B");
         node.hosts.enable("B", other, TestingNode.UNLIMITED);

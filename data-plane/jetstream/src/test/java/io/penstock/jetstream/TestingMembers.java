@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -215,28 +216,9 @@ final class TestingMembers {
                 }
             });
             snapshots.of(group::replaceStreams);
-            member.checkpoints.put(name, () -> host.loop().execute(() -> checkpoint(log, stores, parts)));
+            member.checkpoints.put(
+                    name, () -> host.loop().execute(() -> TestingNodes.checkpoint(log, stores, parts, () -> {})));
             return group;
-        }
-
-        private static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts) {
-            log.beginCheckpoint(index -> {
-                if (index < 0) {
-                    return;
-                }
-                try {
-                    log.force();
-                    for (Checkpointed part : List.copyOf(parts)) {
-                        if (part.dirty()) {
-                            part.begin(log.appliedIndex()).write();
-                        }
-                    }
-                    stores.syncDirectories();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                log.checkpointed(index);
-            });
         }
 
         @Override
@@ -513,6 +495,20 @@ final class TestingMembers {
             }
         }
         throw new AssertionError("nobody leads " + stream + describe());
+    }
+
+    /** The name of the node that leads the stream, by its info. */
+    String leader(String stream) {
+        return info(stream).at("/cluster/leader").asText();
+    }
+
+    /** The stream of account A at its leader; fails when no node leads it. */
+    StreamLeader stream(String name) {
+        return members.values().stream()
+                .map(member -> member.host.stream(name))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 
     JsonNode createConsumer(String stream, String name, String more) {

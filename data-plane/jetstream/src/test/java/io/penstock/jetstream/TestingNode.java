@@ -325,6 +325,22 @@ final class TestingNode {
         return api("STREAM.CREATE." + name, "{\"name\":\"" + name + "\"" + (more.isEmpty() ? "" : "," + more) + "}");
     }
 
+    /** Creates a stream and runs the loop until it is idle. The settings are JSON with single quotes. */
+    JsonNode create(String name, String more) {
+        JsonNode made = createStream(name, Stored.json(more));
+        loop.runAll();
+        return made;
+    }
+
+    /** Updates a stream. The settings are JSON with single quotes. */
+    JsonNode update(String name, String more) {
+        return api("STREAM.UPDATE." + name, Stored.json("{'name':'" + name + "'," + more + "}"));
+    }
+
+    List<String> payloads(String name) {
+        return Stored.payloads(stream(name));
+    }
+
     JsonNode createConsumer(String stream, String name, String more) {
         return api(
                 "CONSUMER.CREATE." + stream + "." + name,

@@ -1,5 +1,7 @@
 package io.penstock.jetstream;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.Checkpointed;
@@ -249,24 +251,7 @@ final class TestingNodes {
         }
 
         private void checkpoint(Runnable done) {
-            log.beginCheckpoint(index -> {
-                if (index < 0) {
-                    return;
-                }
-                try {
-                    log.force();
-                    for (Checkpointed part : List.copyOf(parts)) {
-                        if (part.dirty()) {
-                            part.begin(log.appliedIndex()).write();
-                        }
-                    }
-                    stores.syncDirectories();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                log.checkpointed(index);
-                done.run();
-            });
+            TestingNodes.checkpoint(log, stores, parts, done);
         }
     }
 
@@ -310,6 +295,28 @@ final class TestingNodes {
         cluster.nodes().forEach(name -> disks.put(name, new TestingDisk()));
         cluster.nodes().forEach(this::begin);
         awaitLeader();
+    }
+
+    /** Writes a group's changed parts and lets its log go; runs {@code done} only if a checkpoint was made. */
+    static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts, Runnable done) {
+        log.beginCheckpoint(index -> {
+            if (index < 0) {
+                return;
+            }
+            try {
+                log.force();
+                for (Checkpointed part : List.copyOf(parts)) {
+                    if (part.dirty()) {
+                        part.begin(log.appliedIndex()).write();
+                    }
+                }
+                stores.syncDirectories();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            log.checkpointed(index);
+            done.run();
+        });
     }
 
     private void begin(String name) {
@@ -402,6 +409,13 @@ final class TestingNodes {
                                             n -> n.hosts.all().stream().allMatch(GroupHost::idle) && level(leader, n));
                 },
                 120 * SECOND);
+    }
+
+    void assertEqualReplicas() {
+        settle();
+        Set<Long> hashes = new HashSet<>();
+        nodes.values().forEach(node -> hashes.add(node.engine.streams().stateHash()));
+        assertThat(hashes).hasSize(1);
     }
 
     /** Whether two nodes have applied the same of the groups they share. */

@@ -3,9 +3,7 @@ package io.penstock.jetstream.cluster.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.consensus.RaftGroup;
-import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.TestingCluster;
-import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.storage.disk.TestingDisk;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -18,26 +16,6 @@ import org.junit.jupiter.api.Test;
 /** How much of its log the metadata keeps. */
 class MetaLogTest {
     private static final long SECOND = 1_000_000_000L;
-
-    private static final class Nobody implements MetaMachine.Observer {
-        @Override
-        public void role(Role role, String leader) {}
-
-        @Override
-        public void replaced() {}
-
-        @Override
-        public void node(NodeEntry before, NodeEntry node) {}
-
-        @Override
-        public void group(GroupEntry before, GroupEntry group) {}
-
-        @Override
-        public void stream(StreamAssignment stream) {}
-
-        @Override
-        public void removed(String account, String stream, long generation) {}
-    }
 
     /** As the engine does it: a checkpoint lets the log go up to the one before it, up to itself when nothing is new. */
     private static final class Keeping {
@@ -70,8 +48,8 @@ class MetaLogTest {
                 snapshots.incrementAndGet();
             }
         });
-        MetaMachine machine =
-                new MetaMachine(cluster.loop("n1"), new MetaStore(disk, Path.of("/meta")), Runnable::run, new Nobody());
+        MetaMachine machine = new MetaMachine(
+                cluster.loop("n1"), new MetaStore(disk, Path.of("/meta")), Runnable::run, new TestingObserver());
         RaftGroup group = cluster.engine("n1").open(MetaMachine.GROUP, cluster.loop("n1"), List.of("n1"), machine);
         Keeping keeping = new Keeping();
         machine.start(keeping.over(group));

@@ -2,7 +2,6 @@ package io.penstock.jetstream.cluster.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.Seeds;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -28,12 +27,12 @@ class MetaSimulationTest {
     private static final int STEPS = 40;
 
     /** A node's present life. */
-    private static final class Life implements MetaMachine.Observer {
+    private static final class Life {
         final MetaMachine machine;
 
         Life(TestingCluster cluster, String name, TestingDisk disk) {
             MetaStore store = new MetaStore(disk, Path.of("/meta"));
-            machine = new MetaMachine(cluster.loop(name), store, Runnable::run, this);
+            machine = new MetaMachine(cluster.loop(name), store, Runnable::run, new TestingObserver());
             MetaStore.Snapshot snapshot = store.snapshot();
             if (snapshot != null) {
                 machine.load(snapshot);
@@ -41,24 +40,6 @@ class MetaSimulationTest {
             machine.start(cluster.engine(name)
                     .open(MetaMachine.GROUP, cluster.loop(name), List.copyOf(cluster.nodes()), machine));
         }
-
-        @Override
-        public void role(Role role, String leader) {}
-
-        @Override
-        public void replaced() {}
-
-        @Override
-        public void node(NodeEntry before, NodeEntry node) {}
-
-        @Override
-        public void group(GroupEntry before, GroupEntry group) {}
-
-        @Override
-        public void stream(StreamAssignment stream) {}
-
-        @Override
-        public void removed(String account, String stream, long generation) {}
     }
 
     private static final class Run {
