@@ -99,7 +99,8 @@ class SourceRulesTest {
         Function<Integer, String> sources = count -> IntStream.range(0, count)
                 .mapToObj(i -> "{'name':'O" + i + "','subject_transforms':[" + transforms + "]}")
                 .collect(Collectors.joining(",", "'sources':[", "]"));
-        assertThat(error(node.create("X", "'mirror':{'name':'O','subject_transforms':[{'src':'more'}," + transforms + "]}")))
+        assertThat(error(node.create(
+                        "X", "'mirror':{'name':'O','subject_transforms':[{'src':'more'}," + transforms + "]}")))
                 .isEqualTo(10052);
         assertThat(error(node.create("X", sources.apply(17)))).isEqualTo(10052);
         assertThat(error(node.create("X", sources.apply(16)))).isZero();

@@ -12,6 +12,7 @@ import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.broker.testing.TestingSide;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,7 @@ class BoundedMemoryTest {
                 client.close();
             }
             for (MemoryKind kind : List.of(MemoryKind.OUTPUT, MemoryKind.INPUT, MemoryKind.SUBSCRIPTIONS)) {
-                TestingNodes.await(
+                TestingSide.await(
                         "an end of " + kind,
                         () -> running.broker.memory().of(kind).used() == 0);
             }
@@ -161,7 +162,7 @@ class BoundedMemoryTest {
         assertThat(greedy.untilClosed()).endsWith("-ERR 'Subscription Memory Exceeded'\r\n");
         assertThat(modest.exchange("")).isEmpty();
         Account a = server.broker.accounts().find("A");
-        TestingNodes.await("an end of its subscriptions", () -> a.subscriptionCount() == 1);
+        TestingSide.await("an end of its subscriptions", () -> a.subscriptionCount() == 1);
         assertThat(server.broker.closedConnections().getFirst().subscriptions()).hasSize(1000);
     }
 
@@ -174,7 +175,7 @@ class BoundedMemoryTest {
             hoarder.send("PUB x 262144\r\n" + "x".repeat(1000));
         }
 
-        TestingNodes.await("connections cut off", () -> closed("A").size() >= 5);
+        TestingSide.await("connections cut off", () -> closed("A").size() >= 5);
 
         assertThat(closed("A")).containsOnly(ClosedReason.INPUT_MEMORY_EXCEEDED);
         assertThatAccountBWorks();
@@ -219,10 +220,10 @@ class BoundedMemoryTest {
             try (RawClient client = connect("a")) {
                 assertThat(client.exchange(subscriptions("s", 1000))).isEmpty();
             }
-            TestingNodes.await(
+            TestingSide.await(
                     "an end of it", () -> usage(MemoryKind.SUBSCRIPTIONS).used() == 0);
         }
-        TestingNodes.await(
+        TestingSide.await(
                 "the last in the log",
                 () -> server.broker.closedConnections().getLast().id() == 4);
         assertThat(server.broker.closedConnections()).hasSize(1);

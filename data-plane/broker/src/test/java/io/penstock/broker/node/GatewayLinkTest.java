@@ -1,9 +1,9 @@
 package io.penstock.broker.node;
 
 import static io.penstock.broker.node.TestingHub.messages;
-import static io.penstock.broker.node.TestingNodes.await;
 import static io.penstock.broker.node.TestingRegions.gateway;
 import static io.penstock.broker.node.TestingRegions.remote;
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Broker;

@@ -2,7 +2,7 @@ package io.penstock.broker.node;
 
 import static io.penstock.broker.node.TestingHub.messages;
 import static io.penstock.broker.node.TestingHub.sendAndEnd;
-import static io.penstock.broker.node.TestingNodes.await;
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;

@@ -13,6 +13,7 @@ import io.penstock.broker.route.NodeDescription;
 import io.penstock.broker.route.RoundTripThresholds;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteSnapshot;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.tls.TlsOptions;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -63,7 +64,7 @@ class MeshTest {
     }
 
     private static void awaitPair(TestingNodes.Node one, TestingNodes.Node two) {
-        TestingNodes.await(
+        TestingSide.await(
                 "both nodes connected",
                 () -> one.broker().cluster().nodes().containsKey(two.name())
                         && two.broker().cluster().nodes().containsKey(one.name()));
@@ -111,12 +112,12 @@ class MeshTest {
             awaitPair(one, two);
             silent.send(route("NX", "x", "TEST"));
             ClusterView view = one.broker().cluster();
-            TestingNodes.await("the silent node", () -> view.nodes().containsKey("x"));
+            TestingSide.await("the silent node", () -> view.nodes().containsKey("x"));
             view.doubt("n2");
             view.doubt("x");
             view.doubt("nobody");
             assertThat(silent.untilClosed()).contains("-ERR 'Stale Connection'");
-            TestingNodes.await("it to be gone", () -> !view.nodes().containsKey("x"));
+            TestingSide.await("it to be gone", () -> !view.nodes().containsKey("x"));
             assertThat(view.nodes()).containsOnlyKeys("n2");
         }
     }
@@ -161,9 +162,9 @@ class MeshTest {
     void aNodeThatIsToldToDialItselfIsNoPeer() throws Exception {
         int port = freePort();
         try (TestingNodes.Node one = node("n1", port, local(port), new RouteAddress("localhost", port, null, null))) {
-            TestingNodes.await("itself recognised", () -> one.broker().cluster().expectedNodes() == 1);
+            TestingSide.await("itself recognised", () -> one.broker().cluster().expectedNodes() == 1);
             assertThat(one.broker().cluster().nodes()).isEmpty();
-            TestingNodes.await("no route left", () -> one.broker().routes(false).isEmpty());
+            TestingSide.await("no route left", () -> one.broker().routes(false).isEmpty());
         }
     }
 
@@ -175,7 +176,7 @@ class MeshTest {
             try (TestingNodes.Node one = node("n1", first, local(first), local(second));
                     TestingNodes.Node two = node("n2", second, local(first), local(second))) {
                 awaitPair(one, two);
-                TestingNodes.await(
+                TestingSide.await(
                         "four connections, one of them the system account's", () -> fourRoutes(one) && fourRoutes(two));
                 exchange(one, two);
                 assertThat(one.broker().cluster().expectedNodes()).isEqualTo(2);
@@ -327,7 +328,7 @@ class MeshTest {
                 for (RouteConnection route : ((Mesh) broken.cluster()).connections()) {
                     var _ = route.channel().close();
                 }
-                TestingNodes.await("eight new routes", () -> {
+                TestingSide.await("eight new routes", () -> {
                     Set<Long> now = ids(broken);
                     return now.size() == 8 && now.stream().noneMatch(before::contains);
                 });
@@ -352,7 +353,7 @@ class MeshTest {
             receiver.exchange("SUB calm 1\r\n");
             TestingNodes.awaitInterest(nodes.get(0), "A", "calm");
             Broker flooded = nodes.get(0).broker();
-            TestingNodes.await("eight routes", () -> ids(flooded).size() == 8);
+            TestingSide.await("eight routes", () -> ids(flooded).size() == 8);
             Set<Long> routes = ids(flooded);
             int port = flooded.clusterAddress().getPort();
             for (int i = 0; i < 1000; i++) {
@@ -405,15 +406,15 @@ class MeshTest {
         try (TestingNodes.Node one = node("n1", 0)) {
             Queue<Seen> seen = watch(one.broker());
             TestingNodes.Node two = node("n2", port, one.routeAddress());
-            TestingNodes.await("n2", () -> seen.contains(new Seen("up", "n2", false)));
+            TestingSide.await("n2", () -> seen.contains(new Seen("up", "n2", false)));
             two.close();
-            TestingNodes.await("the news", () -> seen.size() == 3);
+            TestingSide.await("the news", () -> seen.size() == 3);
             assertThat(seen)
                     .containsExactly(
                             new Seen("up", "n2", false), new Seen("down", "n2", false), new Seen("down", "n2", true));
             // The same name and port, another process; this time it knows nobody, and is found all the same.
             try (TestingNodes.Node again = node("n2", port)) {
-                TestingNodes.await("n2 again", () -> seen.size() == 4);
+                TestingSide.await("n2 again", () -> seen.size() == 4);
                 awaitPair(one, again);
                 exchange(one, again);
             }
@@ -531,7 +532,7 @@ class MeshTest {
 
             second.send(greeting.replace("\"port\":1", "\"port\":1,\"route_pool_idx\":1"));
 
-            TestingNodes.await("the node", () -> one.broker().cluster().nodes().containsKey("x"));
+            TestingSide.await("the node", () -> one.broker().cluster().nodes().containsKey("x"));
             assertThat(one.broker().cluster().nodes().get("x").tags()).containsExactly("new");
         }
     }

@@ -6,6 +6,7 @@ import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot;
+import io.penstock.broker.testing.TestingSide;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -68,7 +69,7 @@ class RouteReloadTest {
         RoutePermissions narrow = new RoutePermissions(SubjectPermission.ALL, deny("secret", "open.no", "jobs.no"));
 
         sending.reload(cluster -> cluster.permissions(narrow));
-        TestingNodes.await(
+        TestingSide.await(
                 "the other node told",
                 () -> ofRoutes(listening, RouteSnapshot::permissions).stream().allMatch(narrow::equals));
         TestingNodes.awaitNoInterest(sending, "A", "secret");
@@ -120,7 +121,7 @@ class RouteReloadTest {
 
     /** Waits until both sides show these routes, and sends a message over them. */
     private void awaitRoutes(Function<RouteSnapshot, String> what, List<String> expected) throws Exception {
-        TestingNodes.await(
+        TestingSide.await(
                 "routes that are " + expected,
                 () -> ofRoutes(sending, what).equals(expected)
                         && ofRoutes(listening, what).equals(expected));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.testing.TestingSide;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ class RoutesTest {
                 RawClient publisher = nodes.get(0).connect("a")) {
             one.exchange("SUB plain.* 1\r\nSUB plain.x 2\r\n");
             two.exchange("SUB plain.> 7\r\n");
-            TestingNodes.await(
+            TestingSide.await(
                     "interest of both",
                     () -> plain(nodes.get(0), "plain.*") == 1
                             && plain(nodes.get(0), "plain.x") == 1
@@ -123,7 +124,7 @@ class RoutesTest {
                 RawClient publisher = nodes.get(0).connect("a")) {
             one.exchange("SUB work g 1\r\nSUB count 2\r\n");
             two.exchange("SUB work g 1\r\nSUB work g 3\r\nSUB work g 4\r\nSUB count 2\r\n");
-            TestingNodes.await(
+            TestingSide.await(
                     "both nodes' members", () -> weights(nodes.get(0), "work").equals(List.of(1, 3)));
             String all = "PUB work 1\r\n.\r\n".repeat(400);
             publisher.exchange(all + "PUB count 0\r\n\r\n");
@@ -206,8 +207,8 @@ class RoutesTest {
                 RawClient publisher = nodes.get(0).connect("a")) {
             one.exchange("SUB hop 1\r\n");
             two.exchange("SUB hop 1\r\n");
-            TestingNodes.await("interest of both", () -> plain(nodes.get(0), "hop") == 2);
-            TestingNodes.await("interest of both", () -> plain(nodes.get(1), "hop") >= 1);
+            TestingSide.await("interest of both", () -> plain(nodes.get(0), "hop") == 2);
+            TestingSide.await("interest of both", () -> plain(nodes.get(1), "hop") >= 1);
             publisher.exchange("PUB hop 1\r\n1\r\nPUB hop 1\r\n2\r\n");
             assertThat(one.until("2\r\n")).isEqualTo("MSG hop 1 1\r\n1\r\nMSG hop 1 1\r\n");
             assertThat(two.until("2\r\n")).isEqualTo("MSG hop 1 1\r\n1\r\nMSG hop 1 1\r\n");
@@ -231,7 +232,7 @@ class RoutesTest {
             client.exchange("PUB $JS.API.STREAM.CREATE.X r 2\r\n{}\r\nHPUB $JS.API.STREAM.CREATE.X r "
                     + forged.length() + " " + (forged.length() + 2) + "\r\n" + forged
                     + "{}\r\nPUB $JS.API.CONSUMER.MSG.NEXT.X.c r 1\r\n1\r\n");
-            TestingNodes.await("the requests", () -> origins.size() == 3);
+            TestingSide.await("the requests", () -> origins.size() == 3);
         }
         assertThat(origins.subList(0, 2)).allSatisfy(origin -> {
             assertThat(origin.user()).isEqualTo("a");
@@ -260,7 +261,7 @@ class RoutesTest {
             assertThat(there.hasInterest("fn.hidden")).isFalse();
             assertThat(there.publish("fn.both", null, NONE, NONE)).isTrue();
             there.flush();
-            TestingNodes.await("the message", () -> seen.get() == 1);
+            TestingSide.await("the message", () -> seen.get() == 1);
             assertThat(hidden.get()).isZero();
             assertThat(here.publish("fn.both", null, NONE, NONE)).isTrue();
             assertThat(hidden.get()).isEqualTo(1);
@@ -301,7 +302,7 @@ class RoutesTest {
             TestingNodes.awaitInterest(nodes.get(0), "%C3%A9t%C3%A9%20%E4%BC%81%E4%B8%9A", "named");
             from.publish("named", null, NONE, NONE);
             from.flush();
-            TestingNodes.await("the message", () -> right.get() == 1);
+            TestingSide.await("the message", () -> right.get() == 1);
             client(0, "been").publish("named", null, NONE, NONE);
             assertThat(wrong.get()).isZero();
         }
@@ -345,7 +346,7 @@ class RoutesTest {
                 }
             }
             client.exchange(churn.toString());
-            TestingNodes.await("the odd half of the interest", () -> {
+            TestingSide.await("the odd half of the interest", () -> {
                 for (int i = 0; i < 200; i++) {
                     if (nodes.get(2).broker().accounts().getOrCreate("A").hasInterest("churn." + i) != (i % 2 == 1)) {
                         return false;

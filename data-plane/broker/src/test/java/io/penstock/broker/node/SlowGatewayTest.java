@@ -1,6 +1,6 @@
 package io.penstock.broker.node;
 
-import static io.penstock.broker.node.TestingNodes.await;
+import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Broker;

@@ -13,6 +13,7 @@ import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.testing.TestingSide;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class TestingHub implements AutoCloseable {
             node.start().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
         users = all.getFirst();
-        TestingNodes.await(
+        TestingSide.await(
                 "a full mesh",
                 () -> nodes.stream().allMatch(node -> node.cluster().nodes().size() == count - 1));
     }

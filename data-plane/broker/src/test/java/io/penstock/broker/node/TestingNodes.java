@@ -1,5 +1,7 @@
 package io.penstock.broker.node;
 
+import static io.penstock.broker.testing.TestingSide.await;
+
 import io.penstock.broker.Broker;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.UserLimits;
@@ -12,13 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Nodes in this process that meet over real sockets. Users {@code a} and {@code b} belong to accounts A and B. */
 final class TestingNodes implements AutoCloseable {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final AtomicInteger IDS = new AtomicInteger();
 
     private final List<Node> nodes = new ArrayList<>();
@@ -112,17 +112,6 @@ final class TestingNodes implements AutoCloseable {
                 "a full mesh",
                 () -> nodes.stream()
                         .allMatch(node -> node.broker().cluster().nodes().size() == nodes.size() - 1));
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + DEADLINE_NANOS;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("there was never " + what);
-            }
-            Thread.onSpinWait();
-            java.util.concurrent.locks.LockSupport.parkNanos(2_000_000);
-        }
     }
 
     /** Waits until a node knows of somebody, here or elsewhere, who wants this. */

@@ -13,6 +13,7 @@ import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.region.RemoteGateway;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.testing.TestingSide;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class TestingRegions implements AutoCloseable {
             long size = nodes.stream()
                     .filter(other -> other.regions().own().equals(node.regions().own()))
                     .count();
-            TestingNodes.await(
+            TestingSide.await(
                     "all connections of " + node.identity().name(),
                     () -> node.cluster().nodes().size() == size - 1
                             && Collections.frequency(node.regions().others().values(), true) == regions - 1);
@@ -149,7 +150,7 @@ final class TestingRegions implements AutoCloseable {
         peer.exchange(verb + " end" + sid + "\r\n" + verb + " " + last + sid.replace('9', '8') + "\r\n");
         for (Broker node : nodes) {
             LocalAccount account = (LocalAccount) node.accounts().getOrCreate(user.toUpperCase(Locale.ROOT));
-            TestingNodes.await(
+            TestingSide.await(
                     last + " at " + node.identity().name(),
                     () -> account.graph().hasSubscription(last));
         }

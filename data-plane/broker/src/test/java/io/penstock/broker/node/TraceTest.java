@@ -96,12 +96,12 @@ class TraceTest {
                 receiver.exchange("SUB trace.* q 1\r\nSUB trace.b 2\r\n");
                 TestingNodes.awaitInterest(nodes.get(0), "A", "trace.a");
                 TestingNodes.awaitInterest(nodes.get(0), "A", "trace.b");
-                TestingNodes.await("both lines", () -> crossed(lines).size() == 2);
+                TestingSide.await("both lines", () -> crossed(lines).size() == 2);
                 publisher.exchange(
                         "HPUB trace.a 18 20\r\nNATS/1.0\r\nA: b\r\n\r\nhi\r\nPUB trace.b x.y 5\r\nhello\r\n");
                 receiver.until("hello\r\n");
                 receiver.exchange("UNSUB 1\r\n");
-                TestingNodes.await(
+                TestingSide.await(
                         "the last line", () -> lines.stream().anyMatch(l -> l.contains("[RS- A trace.* q]")));
             }
             List<String> operations = List.of(

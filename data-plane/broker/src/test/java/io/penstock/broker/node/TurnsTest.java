@@ -6,6 +6,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.testing.TestingSide;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -96,7 +97,7 @@ class TurnsTest {
         }
         paused.get().resume();
 
-        TestingNodes.await(
+        TestingSide.await(
                 "an end of the connection", () -> server.broker.connections().isEmpty());
         assertThat(handled).hasValue(1);
     }

@@ -1,14 +1,13 @@
 package io.penstock.broker.sharing;
 
+import static io.penstock.broker.testing.TestingBroker.account;
 import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Subscription;
-import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
-import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.testing.TestingBroker;
@@ -88,12 +87,6 @@ class ClusterSharingTest {
 
     private static ImportConfig take(ShareKind kind, String from, String subject, String to) {
         return new ImportConfig(kind, from, subject, to, null, false, false);
-    }
-
-    private static AccountConfig account(String name, List<ExportConfig> exports, List<ImportConfig> imports) {
-        UserConfig user = new UserConfig(name, "p", null, null, List.of(), false);
-        return new AccountConfig(
-                name, null, List.of(user), exports, imports, List.of(), AccountConfig.Limits.UNLIMITED, null, null);
     }
 
     private static TestingWire connect(TestingBroker node, String account) throws Exception {

@@ -1,11 +1,11 @@
 package io.penstock.broker.sharing;
 
+import static io.penstock.broker.testing.TestingBroker.account;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
-import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.memory.MemoryKind;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.testing.TestingBroker;
@@ -14,12 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SharingMemoryTest {
-
-    private static AccountConfig account(String name, List<ExportConfig> exports, List<ImportConfig> imports) {
-        UserConfig user = new UserConfig(name, "p", null, null, List.of(), false);
-        return new AccountConfig(
-                name, null, List.of(user), exports, imports, List.of(), AccountConfig.Limits.UNLIMITED, null, null);
-    }
 
     private static TestingBroker start(ShareKind kind) throws Exception {
         List<ExportConfig> exports =

@@ -3,12 +3,16 @@ package io.penstock.broker.testing;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.auth.AccessControl;
+import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthConfigException;
+import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.node.Brokers;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.sharing.ExportConfig;
+import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import java.security.SecureRandom;
@@ -92,5 +96,12 @@ public final class TestingBroker implements AutoCloseable {
     public void close() {
         broker.close();
         access.close();
+    }
+
+    /** An account with one user of the same name, whose password is "p". */
+    public static AccountConfig account(String name, List<ExportConfig> exports, List<ImportConfig> imports) {
+        UserConfig user = new UserConfig(name, "p", null, null, List.of(), false);
+        return new AccountConfig(
+                name, null, List.of(user), exports, imports, List.of(), AccountConfig.Limits.UNLIMITED, null, null);
     }
 }
