@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,9 @@ class TlsStackTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path folder;
 
+    @AutoClose
     private static TestingSecureStack secure;
+
     private static Ports ports;
     private static LocalAccess access;
     private static String account;
@@ -72,13 +74,6 @@ class TlsStackTest {
                 + call(request("/projects/" + project + "/accounts"))
                         .at("/data/0/id")
                         .asText();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (secure != null) {
-            secure.close();
-        }
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What the disk, the links and the state machine can do to a group on the Raft engine. */
@@ -22,12 +22,8 @@ class RaftNodeFaultTest {
     /** Its requests for votes with this. */
     private static final byte VOTE = 3;
 
+    @AutoClose
     private RaftRig rig = new RaftRig();
-
-    @AfterEach
-    void close() {
-        rig.close();
-    }
 
     /** Whether it is an append of the engine that is more than a sign of life. */
     private static boolean carriesEntries(byte[] payload) {

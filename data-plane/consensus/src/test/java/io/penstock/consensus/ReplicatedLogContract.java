@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What holds for a log on any engine; each engine's test extends it. */
 abstract class ReplicatedLogContract {
+    @AutoClose
     LogRig rig;
 
     abstract LogRig open();
@@ -18,11 +19,6 @@ abstract class ReplicatedLogContract {
     @BeforeEach
     void openRig() {
         rig = open();
-    }
-
-    @AfterEach
-    void closeRig() {
-        rig.close();
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A majority is gone, and voters come back. */
@@ -15,7 +15,9 @@ class ReturningVoterTest {
     /** With this spread the engine's own timers strike long after the test's patience is over. */
     private static final int NO_TIMERS = 36_000_000;
 
+    @AutoClose
     private RaftRig rig;
+
     private String leader;
     private List<String> followers;
 
@@ -25,11 +27,6 @@ class ReturningVoterTest {
         rig.untilAllHave(1);
         leader = rig.leaderWithLease();
         followers = rig.nodes().stream().filter(node -> !node.equals(leader)).toList();
-    }
-
-    @AfterEach
-    void close() {
-        rig.close();
     }
 
     @Test

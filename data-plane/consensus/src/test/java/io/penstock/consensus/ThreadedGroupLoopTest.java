@@ -8,16 +8,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ThreadedGroupLoopTest {
+    @AutoClose
     private final ThreadedGroupLoop loop = new ThreadedGroupLoop("loop", Clock.systemUTC());
-
-    @AfterEach
-    void close() {
-        loop.close();
-    }
 
     private void await(CountDownLatch latch) throws InterruptedException {
         assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.storage.journal.SyncPolicy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,10 @@ class UnforcedLogTest {
     private static final byte VOTE = 3;
 
     private final AtomicInteger votesAsked = new AtomicInteger();
+
+    @AutoClose
     private final RaftRig rig = new RaftRig(links -> new LossyLinks(links, this::countVotes), SyncPolicy.INTERVAL);
+
     private String leader;
     private String helper;
     private String behind;
@@ -40,11 +43,6 @@ class UnforcedLogTest {
 
     private String otherThan(String node) {
         return rig.up().stream().filter(each -> !each.equals(node)).findFirst().orElseThrow();
-    }
-
-    @AfterEach
-    void close() {
-        rig.close();
     }
 
     private void goesOnWithEverything() {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +25,7 @@ class LoginWireTest {
     @TempDir
     static Path home;
 
+    @AutoClose
     private static ServerProcess target;
 
     @TempDir
@@ -33,11 +34,6 @@ class LoginWireTest {
     @BeforeAll
     static void start() {
         target = ServerProcess.start(Programs.reference(), home, JETSTREAM);
-    }
-
-    @AfterAll
-    static void stop() {
-        target.close();
     }
 
     private ServerProcess origin(String configuration) {

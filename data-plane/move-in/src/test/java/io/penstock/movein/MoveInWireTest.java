@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +50,7 @@ class MoveInWireTest {
     @TempDir
     static Path home;
 
+    @AutoClose
     private static ServerProcess ours;
 
     @TempDir
@@ -75,11 +76,6 @@ class MoveInWireTest {
                   TIGHT { jetstream { max_streams: 1 }, users: [{user: tight, password: p}] }
                 }
                 """.formatted(LEAF_PORT));
-    }
-
-    @AfterAll
-    static void stopTarget() {
-        ours.close();
     }
 
     @AfterEach

@@ -19,8 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A move ends with the origin's data at the target, or fails while the origin still serves. */
 @Tag("wire")
 class SameDataWireTest {
+    @AutoClose
     private static TestingServers servers;
 
+    @AutoClose
     private TestingAccount account;
 
     @BeforeAll
@@ -39,19 +40,9 @@ class SameDataWireTest {
         servers = new TestingServers(folder, 20);
     }
 
-    @AfterAll
-    static void stop() {
-        servers.close();
-    }
-
     @BeforeEach
     void open() {
         account = servers.nextAccount();
-    }
-
-    @AfterEach
-    void close() {
-        account.close();
     }
 
     private static long last(Server at) {

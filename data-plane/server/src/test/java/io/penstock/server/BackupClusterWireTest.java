@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,6 +25,7 @@ class BackupClusterWireTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
@@ -37,13 +38,6 @@ class BackupClusterWireTest {
     @BeforeEach
     void createStream() {
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     private JsonNode consumer(int node, String name) {

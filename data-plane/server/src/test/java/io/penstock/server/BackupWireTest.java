@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,9 @@ class BackupWireTest {
     @TempDir
     private static Path shared;
 
+    @AutoClose
     private static TestingNode node;
+
     private static int port;
 
     @BeforeAll
@@ -58,13 +60,6 @@ class BackupWireTest {
     void deleteStreams() throws IOException {
         try (Client client = node.connect(AS_A)) {
             client.deleteStreams();
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        if (node != null) {
-            node.close();
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,18 +36,12 @@ class ClusterOperationsWireTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private TestingNodes nodes;
 
     @BeforeEach
     void needTheClient() {
         assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-    }
-
-    @AfterEach
-    void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +51,7 @@ class ClusterSyncTraceWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     /** An answer on a peer link, with what was asked there before it. */
@@ -70,13 +71,6 @@ class ClusterSyncTraceWireTest {
         nodes.startAll();
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
         nodes.awaitWhole(0, "S", 3);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     // --- votes ----------------------------------------------------------------------------------------------------

@@ -25,8 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,13 +55,16 @@ class GatewayWireTest {
     @TempDir
     static Path home;
 
+    @AutoClose
     private static TestingSites shared;
+
     private static String trusted;
     private static String tls;
 
     @TempDir
     Path directory;
 
+    @AutoClose
     private TestingSites sites;
 
     @BeforeAll
@@ -89,19 +91,9 @@ class GatewayWireTest {
         }
     }
 
-    @AfterAll
-    static void stop() {
-        shared.close();
-    }
-
     @BeforeEach
     void open() {
         sites = new TestingSites(directory);
-    }
-
-    @AfterEach
-    void close() {
-        sites.close();
     }
 
     private static String tls(TestingAuthority issuer) throws Exception {

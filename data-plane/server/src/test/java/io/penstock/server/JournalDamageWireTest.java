@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -42,6 +42,7 @@ class JournalDamageWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     /** Where the stream with one replica is: without its journal that node does not start. */
@@ -53,13 +54,6 @@ class JournalDamageWireTest {
         nodes = new TestingNodes(directory, 3, null, null);
         nodes.startAll();
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     /**

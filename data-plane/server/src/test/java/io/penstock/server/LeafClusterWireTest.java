@@ -13,7 +13,7 @@ import io.penstock.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,16 +30,12 @@ class LeafClusterWireTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private TestingSites sites;
 
     @BeforeEach
     void open() {
         sites = new TestingSites(directory);
-    }
-
-    @AfterEach
-    void close() {
-        sites.close();
     }
 
     private String cluster(String name, int first, int index) {

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,16 +56,12 @@ class LeafJetStreamWireTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private TestingSites sites;
 
     @BeforeEach
     void open() {
         sites = new TestingSites(directory);
-    }
-
-    @AfterEach
-    void close() {
-        sites.close();
     }
 
     private static String withDomain(String domain) {

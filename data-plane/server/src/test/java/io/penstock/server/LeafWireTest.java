@@ -33,8 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +59,9 @@ class LeafWireTest {
     @TempDir
     static Path home;
 
+    @AutoClose
     private static TestingSites shared;
+
     private static TestingNode ours;
     private static String tlsServer;
     private static String tlsClient;
@@ -68,16 +69,12 @@ class LeafWireTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private TestingSites sites;
 
     @BeforeEach
     void open() {
         sites = new TestingSites(directory);
-    }
-
-    @AfterEach
-    void close() {
-        sites.close();
     }
 
     @BeforeAll
@@ -89,11 +86,6 @@ class LeafWireTest {
         tlsClient = authority.trusted() + ", timeout: 5";
         shared = new TestingSites(home);
         ours = shared.start(OURS, "ours", configuration(0, "", ""));
-    }
-
-    @AfterAll
-    static void stop() {
-        shared.close();
     }
 
     private static String configuration(int ports, String leafnodes, String account) {

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MeteringClusterWireTest {
     private static final Duration PATIENCE = TestingNodes.PATIENCE;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
@@ -34,11 +35,6 @@ class MeteringClusterWireTest {
         nodes = new TestingNodes(directory, 3, null, null);
         nodes.configure("metering { account: B, interval: \"500ms\" }\n");
         nodes.startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
     }
 
     private static Connection connect(int node) throws Exception {

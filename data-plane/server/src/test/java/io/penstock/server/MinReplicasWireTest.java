@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +17,7 @@ class MinReplicasWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
@@ -27,13 +28,6 @@ class MinReplicasWireTest {
         nodes.startAll();
         nodes.push(identities.accountJwt("penstock.min_replicas:3"));
         nodes.succeed(0, "stream", "add", "ORDERS", "--subjects=orders.>", "--defaults");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     @Test

@@ -18,8 +18,8 @@ import io.nats.client.api.SubjectTransform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +40,7 @@ class MirrorsWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNode node;
 
     private TestingClient a;
@@ -67,11 +68,6 @@ class MirrorsWireTest {
     @BeforeAll
     static void start() throws IOException {
         node = TestingProgram.OURS.start(directory, configuration(IMPORTS));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @BeforeEach

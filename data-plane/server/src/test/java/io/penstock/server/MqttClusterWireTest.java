@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,9 @@ class MqttClusterWireTest extends MqttCases {
     private static final int NODES = 3;
     private static final int[] ports = new int[NODES];
 
+    @AutoClose
     private static TestingNodes nodes;
+
     private static TestingIdentities identities;
     private static String token;
 
@@ -62,11 +64,6 @@ class MqttClusterWireTest extends MqttCases {
         nodes.startAll();
         awaitHealthy();
         nodes.push(identities.accountJwt());
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
     }
 
     @Test

@@ -39,7 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,10 @@ class MqttDeviceWireTest extends MqttCases {
     private static final List<String> INTERNAL = List.of("_INBOX/a/1", "_INBOX_app/a", "_replies/a", "$other/a");
 
     private static TestingIdentities identities;
+
+    @AutoClose
     private static TestingSites sites;
+
     private static TestingNode node;
     private static int port;
     private static String plainUser;
@@ -85,11 +88,6 @@ class MqttDeviceWireTest extends MqttCases {
         system = login("sys");
         push(account());
         tenant = login("a");
-    }
-
-    @AfterAll
-    static void stop() {
-        sites.close();
     }
 
     @ParameterizedTest

@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -39,6 +39,8 @@ class MqttListenerWireTest {
 
     private static TestingAuthority authority;
     private static String certificate;
+
+    @AutoClose
     private static TestingNode node;
 
     @BeforeAll
@@ -48,11 +50,6 @@ class MqttListenerWireTest {
                 .issue(TestingAuthority.EC, "/CN=node", TestingAuthority.LOCAL)
                 .settings();
         node = TestingProgram.OURS.start(directory, configuration("", "", ""));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static String configuration(String tls, String mqttLogin, String serverLogin) {

@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +60,9 @@ class MqttOperatorWireTest extends MqttCases {
     private static final NKeyPair MANAGEMENT = pair(KeyType.ACCOUNT);
     private static final NKeyPair USER = pair(KeyType.USER);
 
+    @AutoClose
     private static TestingSites sites;
+
     private static TestingNode node;
     private static int port;
     private static Connection tenant;
@@ -137,11 +139,6 @@ class MqttOperatorWireTest extends MqttCases {
                 account(CALLOUT)
                         .authorization(new ExternalAuthorization(List.of(USER.publicKey()), List.of(), ""))
                         .build());
-    }
-
-    @AfterAll
-    static void stop() {
-        sites.close();
     }
 
     @BeforeEach

@@ -34,8 +34,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +56,8 @@ class PlanEnforcementWireTest {
     private static Path directory;
 
     private static TestingIdentities identities;
+
+    @AutoClose
     private static TestingNodes nodes;
 
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
@@ -69,13 +71,6 @@ class PlanEnforcementWireTest {
         nodes.startAll();
         push(-1, -1, -1);
         nodes.succeed(0, "stream", "add", "FIRST", "--subjects=first", "--replicas=3", "--defaults");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     @AfterEach

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -56,6 +56,7 @@ class ReplicatedStreamsWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
@@ -63,13 +64,6 @@ class ReplicatedStreamsWireTest {
         assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
         nodes = new TestingNodes(directory, 3, null, null);
         nodes.startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     /** An earlier test may have restarted a node. */

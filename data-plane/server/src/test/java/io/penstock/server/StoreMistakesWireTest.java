@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -32,6 +32,7 @@ class StoreMistakesWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
@@ -51,13 +52,6 @@ class StoreMistakesWireTest {
         client.require(
                 "STREAM.CREATE." + name, "{\"name\":\"%s\",\"subjects\":[\"%1$s\"],%s}".formatted(name, settings));
         client.publish(name, 1, 50);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (nodes != null) {
-            nodes.close();
-        }
     }
 
     @BeforeEach

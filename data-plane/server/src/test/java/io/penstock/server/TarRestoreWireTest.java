@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,17 +41,14 @@ class TarRestoreWireTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestingNode node;
+
     private Client client;
 
     @BeforeAll
     static void start() throws IOException {
         node = TestingNode.start(directory, "-js", "-sd", directory.toString(), "-a", "127.0.0.1", "-p", "-1");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @BeforeEach

@@ -40,8 +40,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JetStreamClientTest {
     private static final int COUNT = 1_000;
 
+    @AutoClose
     private static ServerProcess server;
 
     private Connection connection;
@@ -101,11 +102,6 @@ class JetStreamClientTest {
                 fresh.jetStreamManagement().deleteStream(name);
             }
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
     }
 
     @Test

@@ -17,7 +17,7 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +32,7 @@ class ClaimFormsTest {
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static TestingBroker broker;
 
     private final NKeyPair account = pair(KeyType.ACCOUNT);
@@ -41,11 +42,6 @@ class ClaimFormsTest {
     @BeforeAll
     static void start() throws Exception {
         broker = TestingBroker.start(OPERATOR.config(ResolverConfig.full(folder)));
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
     }
 
     @Test

@@ -31,8 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,11 +42,15 @@ class LiveUpdateTest {
     static Path folder;
 
     private static TestingOperator operator;
+
+    @AutoClose
     private static TestingBroker broker;
 
     private final NKeyPair account = pair(KeyType.ACCOUNT);
     private final NKeyPair key = pair(KeyType.ACCOUNT);
     private final NKeyPair user = pair(KeyType.USER);
+
+    @AutoClose
     private TestingWire system;
 
     @BeforeAll
@@ -56,20 +59,10 @@ class LiveUpdateTest {
         broker = TestingBroker.start(operator.config(resolver(false)));
     }
 
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
     // Every test has an account of its own.
     @BeforeEach
     void connect() throws Exception {
         system = operator.dialSystem(broker.port());
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        system.close();
     }
 
     private static ResolverConfig resolver(boolean allowDelete) {

@@ -28,23 +28,19 @@ import io.penstock.claims.UserLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class OperatorModeTest {
+    @AutoClose
     private static TestingBroker broker;
 
     @BeforeAll
     static void start() throws Exception {
         broker = TestingBroker.start(OPERATOR.config(ResolverConfig.memory()));
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +71,7 @@ class ConfigCalloutWireTest {
     @Parameter
     TestingSide side;
 
+    @AutoClose
     private TestingService service;
 
     @BeforeParameterizedClassInvocation
@@ -88,11 +89,6 @@ class ConfigCalloutWireTest {
     @BeforeEach
     void listen() throws IOException {
         service = new TestingService(dial(AUTH_USER));
-    }
-
-    @AfterEach
-    void leave() throws IOException {
-        service.close();
     }
 
     private static TestingWire dial(String fields) throws IOException {

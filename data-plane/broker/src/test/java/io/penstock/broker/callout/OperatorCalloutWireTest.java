@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +63,8 @@ class OperatorCalloutWireTest {
     private final NKeyPair target = pair(KeyType.ACCOUNT);
     private final NKeyPair other = pair(KeyType.ACCOUNT);
     private long issuedAt = now() - 100;
+
+    @AutoClose
     private TestingService service;
 
     @BeforeParameterizedClassInvocation
@@ -92,11 +94,6 @@ class OperatorCalloutWireTest {
         push(target());
         push(AccountClaims.builder(other.publicKey(), "other"));
         service = new TestingService(dial(server.port(), user(AUTH_USER, home, null, UserLimits.UNLIMITED), AUTH_USER));
-    }
-
-    @AfterEach
-    void leave() throws Exception {
-        service.close();
     }
 
     private AccountClaimsBuilder home(String xkey, String... allowed) {

@@ -46,8 +46,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +56,8 @@ class MqttConnectionTest {
     private static final int NO_RETAINED = 0x20;
     private static final Result<Queued> QUEUED = new Result.Done<>(new Queued(false, null, false));
     private static final BlockingQueue<TestingSession> ATTACHED = new LinkedBlockingQueue<>();
+
+    @AutoClose
     private static Broker broker;
 
     private MqttWireClient client;
@@ -82,11 +84,6 @@ class MqttConnectionTest {
             return attached;
         });
         broker.start().toCompletableFuture().get(60, TimeUnit.SECONDS);
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
     }
 
     @AfterEach

@@ -23,13 +23,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Accounts on the wire: apart from each other, and joined only on purpose. */
 class AccountsTest {
+    @AutoClose
     private TestingServer server;
+
     private Account a;
     private Account b;
 
@@ -42,11 +44,6 @@ class AccountsTest {
                         .add("bob", "B", Permissions.ALL, UserLimits.UNLIMITED)));
         a = server.broker.accounts().find("A");
         b = server.broker.accounts().find("B");
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     private RawClient ann() throws Exception {

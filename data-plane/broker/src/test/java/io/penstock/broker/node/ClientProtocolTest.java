@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,16 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client protocol on the wire, against a server without authentication. */
 class ClientProtocolTest {
+    @AutoClose
     private static TestingServer server;
 
     @BeforeAll
     static void start() throws Exception {
         server = TestingServer.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
     }
 
     @Test

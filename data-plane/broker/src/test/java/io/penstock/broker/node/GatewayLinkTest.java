@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.Broker;
 import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.region.GatewaySnapshot;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -18,19 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** How gateway connections begin, move and end. */
 class GatewayLinkTest {
     private static final String END = "PUB end 0\r\n\r\n";
 
+    @AutoClose
     private final TestingRegions regions = new TestingRegions(UnaryOperator.identity());
-
-    @AfterEach
-    void stop() throws IOException {
-        regions.close();
-    }
 
     @Test
     void aNodeDialsAnAddressThatItLearntWhenItsGatewayIsGone() throws Exception {

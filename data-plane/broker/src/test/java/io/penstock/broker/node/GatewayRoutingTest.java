@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 class GatewayRoutingTest {
     private static final String END = "PUB end 0\r\n\r\n";
 
+    @AutoClose
     private static TestingRegions regions;
+
     private static List<Broker> east;
     private static List<Broker> west;
     private static Broker north;
@@ -42,11 +44,6 @@ class GatewayRoutingTest {
         west = List.of(regions.add("west", east.getFirst()), regions.add("west"), regions.add("west"));
         north = regions.add("north", east.getFirst());
         regions.awaitAll();
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        regions.close();
     }
 
     /** No test leaves interest behind on any node. */

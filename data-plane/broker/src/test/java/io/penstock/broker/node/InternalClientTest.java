@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,18 +32,15 @@ class InternalClientTest {
     private static final byte[] NONE = {};
     private static final int[] SIZES = {0, 100, 511, 512, 1024, 4095, 4096, 16_384, 70_000, 300_000};
 
+    @AutoClose
     private TestingServer server;
+
     private InternalClient internal;
 
     @BeforeEach
     void start() throws Exception {
         server = TestingServer.start(TestingServer.options().eventLoops(3).build());
         internal = server.broker.accounts().find("$G").internalClient(ConnectionKind.JETSTREAM);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     private static byte[] bytes(String text) {

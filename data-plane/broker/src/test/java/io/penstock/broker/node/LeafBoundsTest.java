@@ -22,7 +22,6 @@ import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.claims.RateLimits;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,17 +41,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LeafBoundsTest {
     private static final String ACK = "$JS.ACK.S.c.1.2.3.4.0";
 
+    @AutoClose
     private TestingHub hub;
 
     @BeforeEach
     void start() throws Exception {
         hub = new TestingHub(
                 1, options -> options.maxSubscriptionMemory(1 << 20).maxPayload(100_000));
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        hub.close();
     }
 
     @Test

@@ -6,26 +6,21 @@ import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.route.RouteSnapshot;
-import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Leaf nodes at several nodes of one cluster. */
 class LeafMeshTest {
+    @AutoClose
     private TestingHub hub;
 
     @BeforeEach
     void start() throws Exception {
         hub = new TestingHub(3, UnaryOperator.identity());
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        hub.close();
     }
 
     private void awaitRouted(int index, int subscriptions) {

@@ -12,23 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Messages between three nodes. */
 class RoutesTest {
     private static final byte[] NONE = {};
+
+    @AutoClose
     private static TestingNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
         nodes = TestingNodes.start(3);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.Deflater;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,10 @@ class TurnsTest {
     private static final String FLOOD = "PUB busy 0\r\n\r\n".repeat(MESSAGES);
 
     private final AtomicInteger handled = new AtomicInteger();
+
+    @AutoClose
     private TestingServer server;
+
     private InternalClient internal;
 
     @BeforeEach
@@ -43,11 +46,6 @@ class TurnsTest {
             }
             handled.incrementAndGet();
         });
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     @Test

@@ -25,8 +25,7 @@ import io.penstock.claims.WeightedMapping;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,12 +37,16 @@ class ClaimsSharingTest {
     static Path folder;
 
     private static TestingOperator operator;
+
+    @AutoClose
     private static TestingBroker broker;
 
     private final NKeyPair shop = pair(KeyType.ACCOUNT);
     private final NKeyPair shopKey = pair(KeyType.ACCOUNT);
     private final NKeyPair partner = pair(KeyType.ACCOUNT);
     private final NKeyPair user = pair(KeyType.USER);
+
+    @AutoClose
     private TestingWire system;
 
     @BeforeAll
@@ -52,20 +55,10 @@ class ClaimsSharingTest {
         broker = TestingBroker.start(operator.config(ResolverConfig.full(folder)));
     }
 
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
     // Every test has accounts of its own.
     @BeforeEach
     void connect() throws Exception {
         system = operator.dialSystem(broker.port());
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        system.close();
     }
 
     private void push(AccountClaimsBuilder claims) throws Exception {

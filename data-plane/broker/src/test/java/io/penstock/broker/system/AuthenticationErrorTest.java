@@ -9,19 +9,15 @@ import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingWire;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Who hears of clients that were refused. */
 class AuthenticationErrorTest {
     private static final String EVENTS = "SUB $SYS.> 1";
 
+    @AutoClose
     private TestingBroker broker;
-
-    @AfterEach
-    void stop() {
-        broker.close();
-    }
 
     private static UserConfig user(String name) {
         return new UserConfig(name, "secret", null, null, List.of(), false);

@@ -16,8 +16,7 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserLimits;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,8 +32,11 @@ class SystemServicesTest {
 
     private static final NKeyPair COUNTED = pair(KeyType.ACCOUNT);
     private static final NKeyPair USER = pair(KeyType.USER);
+
+    @AutoClose
     private static TestingBroker broker;
 
+    @AutoClose
     private TestingWire system;
 
     @BeforeAll
@@ -47,19 +49,9 @@ class SystemServicesTest {
         broker = TestingBroker.start(OPERATOR.config(ResolverConfig.memory()));
     }
 
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
     @BeforeEach
     void connect() throws Exception {
         system = OPERATOR.dialSystem(broker.port());
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        system.close();
     }
 
     private TestingWire admitted() throws Exception {

@@ -14,8 +14,8 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserLimits;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,10 @@ class TenantIsolationTest {
     private static final NKeyPair ACME = pair(KeyType.ACCOUNT);
     private static final NKeyPair RIVAL = pair(KeyType.ACCOUNT);
     private static final NKeyPair USER = pair(KeyType.USER);
+
+    @AutoClose
     private static TestingBroker broker;
+
     private TestingWire mine;
     private TestingWire theirs;
 
@@ -45,11 +48,6 @@ class TenantIsolationTest {
                         "CONNZ",
                         request -> Json.object()
                                 .put("asked", request.options().path("acc").asText("everything")));
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
     }
 
     @BeforeEach

@@ -17,7 +17,7 @@ import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,18 +25,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What tracing refuses to do, beyond the rules of nats-server. */
 class TraceBoundsTest {
+    @AutoClose
     private static TestingBroker node;
+
     private static Account global;
 
     @BeforeAll
     static void start() throws Exception {
         node = TestingBroker.node(AuthConfig.OPEN, "one");
         global = node.broker().accounts().find(AuthConfig.GLOBAL_ACCOUNT);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -41,8 +41,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,9 @@ class RunnerTest {
     private static final Definition DEFINITION = TestingServices.webhook("S", "https://receiver.test");
     private static final ConnectorSecrets SECRETS = new ConnectorSecrets("hunter2", null, null, null, null, null);
 
+    @AutoClose
     private static ServerProcess broker;
+
     private static NKey user;
 
     private final List<ConnectorContext> attempts = new CopyOnWriteArrayList<>();
@@ -79,11 +81,6 @@ class RunnerTest {
                 Programs.broker(),
                 folder,
                 "authorization { timeout: 10, users: [{nkey: " + new String(user.getPublicKey()) + "}] }");
-    }
-
-    @AfterAll
-    static void stopBroker() {
-        broker.close();
     }
 
     @AfterEach

@@ -24,8 +24,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,9 +55,12 @@ class StoreCommandsWireTest {
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static ServerProcess server;
 
     private final List<String> changes = new CopyOnWriteArrayList<>();
+
+    @AutoClose
     private Connection nodes;
 
     private record Run(int code, String text) {}
@@ -74,21 +76,11 @@ class StoreCommandsWireTest {
                 .allowError("uthentication");
     }
 
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
-
     @BeforeEach
     void connect() throws Exception {
         nodes = Nats.connect(url("sys:secret"));
         answer("$JS.API.META.STORE.LIST", N1, N2);
         members("n2");
-    }
-
-    @AfterEach
-    void disconnect() throws InterruptedException {
-        nodes.close();
     }
 
     @Test
