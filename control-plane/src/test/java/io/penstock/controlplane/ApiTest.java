@@ -2,10 +2,15 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.RealBrokerResource;
+import io.quarkus.mailer.Mail;
+import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.common.http.TestHTTPResource;
 import jakarta.enterprise.inject.spi.CDI;
 import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
 /** Base of tests that call the running application. */
@@ -23,5 +28,12 @@ abstract class ApiTest {
     /** Looked up and not injected: with another profile the bean is not there, and its test does not run. */
     static <T> T bean(Class<T> type) {
         return CDI.current().select(type).get();
+    }
+
+    static Mail mail(String email, int count) {
+        return Await.until(Duration.ofSeconds(60), () -> {
+            List<Mail> mails = bean(MockMailbox.class).getMailsSentTo(email);
+            return mails.size() >= count ? mails.get(count - 1) : null;
+        });
     }
 }

@@ -8,8 +8,6 @@ import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.Browser;
 import io.penstock.controlplane.testing.KeycloakProfile;
 import io.penstock.controlplane.testing.PostgresResource;
-import io.quarkus.mailer.Mail;
-import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.net.URI;
@@ -268,13 +266,6 @@ class KeycloakTest extends ApiTest {
         Matcher code = Pattern.compile("\\b(\\d{6})\\b").matcher(mail(email, 1).getText());
         assertThat(code.find()).isTrue();
         return code.group(1);
-    }
-
-    private static Mail mail(String email, int count) {
-        return Await.until(Duration.ofSeconds(60), () -> {
-            List<Mail> mails = bean(MockMailbox.class).getMailsSentTo(email);
-            return mails.size() >= count ? mails.get(count - 1) : null;
-        });
     }
 
     private static void assertCookiesHoldNoToken(Browser browser) {

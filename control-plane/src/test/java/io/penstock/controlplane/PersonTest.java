@@ -195,11 +195,4 @@ class PersonTest extends ApiTest {
         assertThat(link.find()).isTrue();
         return link.group(1);
     }
-
-    private static Mail mail(String email, int count) {
-        return Await.until(Duration.ofSeconds(60), () -> {
-            List<Mail> mails = bean(MockMailbox.class).getMailsSentTo(email);
-            return mails.size() >= count ? mails.get(count - 1) : null;
-        });
-    }
 }

@@ -9,7 +9,6 @@ import io.nats.client.JetStream;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.PullSubscribeOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
@@ -17,6 +16,7 @@ import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.RealBrokerProfile;
 import io.penstock.controlplane.testing.RealBrokerResource;
+import io.penstock.controlplane.testing.RealConnection;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -40,7 +40,7 @@ class RealBrokerTest extends ApiTest {
     void credentialConnectsAndIsSeenAndIsCutOffWhenRevoked() throws Exception {
         Tenant tenant = Tenant.signedUp(base, "connect");
         Answer made = credential(tenant, "first-app");
-        try (Client client = connect(made.text("creds"))) {
+        try (RealConnection client = connect(made.text("creds"))) {
             Connection connection = client.connection();
             connection.publish("hello.world", "first water".getBytes(StandardCharsets.UTF_8));
             connection.flush(Duration.ofSeconds(60));
@@ -57,7 +57,8 @@ class RealBrokerTest extends ApiTest {
                     Duration.ofSeconds(60),
                     () -> connection.getStatus() == Connection.Status.CLOSED ? connection : null);
         }
-        assertThatThrownBy(() -> connect(made.text("creds"), REFUSED)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> RealConnection.open(made.text("creds"), REFUSED))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
@@ -77,7 +78,7 @@ class RealBrokerTest extends ApiTest {
                                 "duplicate_window",
                                 "1m"));
         assertThat(made.status()).as(String.valueOf(made.body())).isEqualTo(201);
-        try (Client client = connect(credential(tenant, "app").text("creds"))) {
+        try (RealConnection client = connect(credential(tenant, "app").text("creds"))) {
             Connection connection = client.connection();
             var info = connection.jetStreamManagement().getStreamInfo("ORDERS");
             assertThat(info.getConfiguration().getMaxAge()).isEqualTo(Duration.ofDays(3));
@@ -162,7 +163,7 @@ class RealBrokerTest extends ApiTest {
         Answer made = tenant.api()
                 .post(streams + "/JOBS/consumers", Map.of("name", "worker", "ack_wait", "1m", "max_deliver", 5));
         assertThat(made.status()).as(String.valueOf(made.body())).isEqualTo(201);
-        try (Client client = connect(credential(tenant, "app").text("creds"))) {
+        try (RealConnection client = connect(credential(tenant, "app").text("creds"))) {
             Connection connection = client.connection();
             JetStream js = connection.jetStream();
             for (int i = 0; i < 3; i++) {
@@ -211,7 +212,7 @@ class RealBrokerTest extends ApiTest {
                     .post(tenant.accountPath() + "/streams", Map.of("name", "ORDERS", "subjects", List.of("orders.>")));
             assertThat(made.status()).isEqualTo(201);
         }
-        try (Client client = connect(credential(one, "app").text("creds"))) {
+        try (RealConnection client = connect(credential(one, "app").text("creds"))) {
             Connection connection = client.connection();
             connection.jetStream().publish("orders.x", "only one".getBytes(StandardCharsets.UTF_8));
         }
@@ -250,29 +251,7 @@ class RealBrokerTest extends ApiTest {
         return made;
     }
 
-    private static Client connect(String creds) throws IOException, InterruptedException {
-        // Also how long JetStream's answers are waited for.
-        return connect(creds, Duration.ofSeconds(60));
-    }
-
-    private static Client connect(String creds, Duration patience) throws IOException, InterruptedException {
-        return new Client(Nats.connect(new Options.Builder()
-                .server(RealBrokerResource.nodeUrl())
-                .authHandler(Nats.staticCredentials(creds.getBytes(StandardCharsets.UTF_8)))
-                .noReconnect()
-                .connectionTimeout(patience)
-                .build()));
-    }
-
-    /** A connection that closes without asking to be interrupted. */
-    private record Client(Connection connection) implements AutoCloseable {
-        @Override
-        public void close() {
-            try {
-                connection.close();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    private static RealConnection connect(String creds) throws IOException, InterruptedException {
+        return RealConnection.open(creds, Duration.ofSeconds(60));
     }
 }

@@ -3,18 +3,15 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nats.client.Connection;
 import io.nats.client.KeyValue;
 import io.nats.client.Message;
-import io.nats.client.Nats;
 import io.nats.client.ObjectStore;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueEntry;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.RealBrokerProfile;
-import io.penstock.controlplane.testing.RealBrokerResource;
+import io.penstock.controlplane.testing.RealConnection;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -60,8 +57,8 @@ class RealResourcesTest extends ApiTest {
         assertThat(imported.status()).as(String.valueOf(imported.body())).isEqualTo(201);
         synced(importer, "/v1/imports/" + imported.text("id"));
         synced(exporter, "/v1/exports/" + export.text("id"));
-        try (Client out = connect(exporter);
-                Client in = connect(importer)) {
+        try (RealConnection out = connect(exporter);
+                RealConnection in = connect(importer)) {
             Subscription subscription = in.connection().subscribe("in.>");
             in.connection().flush(PATIENCE);
             out.connection().publish("orders.eu", "hello".getBytes(StandardCharsets.UTF_8));
@@ -98,8 +95,8 @@ class RealResourcesTest extends ApiTest {
         assertThat(imported.status()).as(String.valueOf(imported.body())).isEqualTo(201);
         synced(tenant, "/v1/imports/" + imported.text("id"));
         synced(tenant, "/v1/exports/" + export.text("id"));
-        try (Client server = connect(tenant);
-                Client client = connect(tenant, second.text("id"))) {
+        try (RealConnection server = connect(tenant);
+                RealConnection client = connect(tenant, second.text("id"))) {
             server.connection()
                     .createDispatcher(message -> server.connection().publish(message.getReplyTo(), message.getData()))
                     .subscribe("svc.add");
@@ -117,7 +114,7 @@ class RealResourcesTest extends ApiTest {
         String entries = tenant.accountPath() + "/kv/conf/entries";
         Answer put = tenant.api().call("PUT", entries + "/a.b", Map.of("value", "one"), Map.of());
         assertThat(put.status()).as(String.valueOf(put.body())).isEqualTo(200);
-        try (Client client = connect(tenant)) {
+        try (RealConnection client = connect(tenant)) {
             KeyValue kv = client.connection().keyValue("conf");
             KeyValueEntry entry = kv.get("a.b");
             assertThat(entry.getValueAsString()).isEqualTo("one");
@@ -170,7 +167,7 @@ class RealResourcesTest extends ApiTest {
                                 "max_age",
                                 "24h"));
         tenant.api().post(path + "/consumers", Map.of("name", "w"));
-        try (Client client = connect(tenant)) {
+        try (RealConnection client = connect(tenant)) {
             for (int i = 0; i < 3; i++) {
                 client.connection().jetStream().publish("jobs.a", new byte[] {(byte) i});
             }
@@ -223,7 +220,7 @@ class RealResourcesTest extends ApiTest {
                                         .text("state"))
                         ? gone
                         : null);
-        assertThatThrownBy(() -> connect(creds, REFUSED)).isInstanceOf(Exception.class);
+        assertThatThrownBy(() -> RealConnection.open(creds, REFUSED)).isInstanceOf(Exception.class);
         Answer back = tenant.api().post(tenant.accountPath() + "/actions/restore", Map.of());
         assertThat(back.status()).as(String.valueOf(back.body())).isEqualTo(202);
         synced(tenant, tenant.accountPath());
@@ -295,37 +292,15 @@ class RealResourcesTest extends ApiTest {
                 .text("creds");
     }
 
-    private static Client connect(Tenant tenant) throws Exception {
+    private static RealConnection connect(Tenant tenant) throws Exception {
         return connect(tenant, tenant.account());
     }
 
-    private static Client connect(Tenant tenant, String account) throws Exception {
+    private static RealConnection connect(Tenant tenant, String account) throws Exception {
         return connect(credential(tenant, account));
     }
 
-    private static Client connect(String creds) throws Exception {
-        return connect(creds, PATIENCE);
-    }
-
-    private static Client connect(String creds, Duration patience) throws Exception {
-        return new Client(Nats.connect(new Options.Builder()
-                .server(RealBrokerResource.nodeUrl())
-                .authHandler(Nats.staticCredentials(creds.getBytes(StandardCharsets.UTF_8)))
-                .noReconnect()
-                // Also how long JetStream's answers are waited for.
-                .connectionTimeout(patience)
-                .build()));
-    }
-
-    /** A connection that closes without asking to be interrupted. */
-    private record Client(Connection connection) implements AutoCloseable {
-        @Override
-        public void close() {
-            try {
-                connection.close();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    private static RealConnection connect(String creds) throws Exception {
+        return RealConnection.open(creds, PATIENCE);
     }
 }

@@ -10,14 +10,12 @@ import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.TestingUserDirectory;
 import io.quarkus.mailer.Mail;
-import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -28,8 +26,6 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class SignupTest extends ApiTest {
     private static final String PASSWORD = "correct horse battery";
-
-    private final MockMailbox mailbox = bean(MockMailbox.class);
 
     private final TestingUserDirectory directory = bean(TestingUserDirectory.class);
 
@@ -207,13 +203,6 @@ class SignupTest extends ApiTest {
     private Answer verify(Answer signup, String code, String password) {
         return new ApiClient(base)
                 .post("/v1/signup/" + signup.text("signup_id") + "/verify", Map.of("code", code, "password", password));
-    }
-
-    private Mail mail(String email, int count) {
-        return Await.until(Duration.ofSeconds(60), () -> {
-            List<Mail> mails = mailbox.getMailsSentTo(email);
-            return mails.size() >= count ? mails.get(count - 1) : null;
-        });
     }
 
     private static String code(Mail mail) {

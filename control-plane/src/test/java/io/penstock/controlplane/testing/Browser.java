@@ -97,10 +97,6 @@ public final class Browser {
         jar(base).putAll(earlier);
     }
 
-    public void forgetOtherSites() {
-        cookies.keySet().removeIf(authority -> !authority.equals(base.getAuthority()));
-    }
-
     private Map<String, String> jar(URI address) {
         return cookies.computeIfAbsent(address.getAuthority(), authority -> new LinkedHashMap<>());
     }
