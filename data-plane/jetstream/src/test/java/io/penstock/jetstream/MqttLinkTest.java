@@ -14,6 +14,7 @@ import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,14 @@ class MqttLinkTest {
         CRASH,
         CUT_OFF,
         MOVE
+    }
+
+    private static StreamLeader queue(TestingMembers cluster) {
+        return cluster.members.values().stream()
+                .map(member -> member.host.stream(MqttStreams.QUEUE))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static TestingAttachment connect(TestingMembers cluster, String node, String clientId) {
@@ -61,7 +70,7 @@ class MqttLinkTest {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
         cluster.awaitGroups(3);
         assertThat(connect(cluster, "n1", "first").ended).isNull();
-        StreamLeader before = cluster.stream(MqttStreams.QUEUE);
+        StreamLeader before = queue(cluster);
         assertThat(before.machine().config().numReplicas()).isEqualTo(3);
         assertThat(cluster.api("INFO", "").get("streams").asInt()).isZero();
         String other = before.group().options().serverName().equals("n2") ? "n3" : "n2";
@@ -87,8 +96,8 @@ class MqttLinkTest {
         assertThat(results).hasOnlyElementsOfType(Result.Done.class);
         assertThat(subscriber.received).isEqualTo(sent);
         assertThat(subscriber.retained("t")).containsExactly("t=399");
-        assertThat(cluster.stream(MqttStreams.QUEUE).equals(before)).isEqualTo(fault == Fault.LOST_FRAMES);
-        assertThat(cluster.stream(MqttStreams.QUEUE).machine().store().state().messages()).isZero();
+        assertThat(queue(cluster).equals(before)).isEqualTo(fault == Fault.LOST_FRAMES);
+        assertThat(queue(cluster).machine().store().state().messages()).isZero();
     }
 
     @Test
@@ -112,7 +121,7 @@ class MqttLinkTest {
         cluster.awaitGroups(3);
         TestingAttachment subscriber = connect(cluster, "n1", "subscriber");
         subscriber.subscribe("t");
-        String other = cluster.stream(MqttStreams.QUEUE).group().options().serverName().equals("n2") ? "n3" : "n2";
+        String other = queue(cluster).group().options().serverName().equals("n2") ? "n3" : "n2";
         TestingAttachment publisher = connect(cluster, other, "publisher");
         cluster.router.isolate(other);
         publisher.session.publish(message("t", "1"), 1, 1, _ -> {});
@@ -136,7 +145,7 @@ class MqttLinkTest {
         cluster.nodes.run(30 * SECOND);
 
         assertThat(connect(cluster, "n1", "a").ended).isNull();
-        assertThat(cluster.stream(MqttStreams.QUEUE).machine().config().numReplicas()).isEqualTo(3);
+        assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(3);
     }
 
     @Test
@@ -146,13 +155,13 @@ class MqttLinkTest {
         cluster.limit(new JetStreamLimits(0, 0, 0, 0, -1, -1, -1, false, Map.of("R2", TestingNode.UNLIMITED)));
         TestingAttachment first = connect(cluster, "n1", "a");
         first.subscribe("t");
-        assertThat(cluster.stream(MqttStreams.QUEUE).machine().config().numReplicas()).isEqualTo(2);
+        assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(2);
 
         cluster.limit(TestingNode.UNLIMITED);
         connect(cluster, "n2", "b").session.publish(message("t", "x"), 1, 1, _ -> {});
         cluster.nodes.run(20 * SECOND);
 
-        assertThat(cluster.stream(MqttStreams.QUEUE).group().assignments().ofAccount("A"))
+        assertThat(queue(cluster).group().assignments().ofAccount("A"))
                 .extracting(stream -> stream.config().numReplicas())
                 .containsExactly(3, 3);
         assertThat(first.received).containsExactly("x");

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,7 +230,7 @@ class MqttQueueLimitsTest {
         fill(60);
         cluster.nodes.run(2 * SECOND);
 
-        StreamMachine queue = cluster.stream(MqttStreams.QUEUE).machine();
+        StreamMachine queue = leader(cluster).machine();
         assertThat(queue.config().maxBytes()).isEqualTo(80_000);
         assertThat(queue.store().bytes()).isBetween(28_000L, 30_000L);
         assertThat(queue.features().mqtt().dropped(MqttDrop.QUEUE_FULL)
@@ -251,14 +252,14 @@ class MqttQueueLimitsTest {
         cluster.nodes.run(5 * SECOND);
 
         assertThat(publish("t", KILOBYTE, 1)).isNull();
-        assertThat(cluster.stream(MqttStreams.QUEUE).machine().store().state().messages()).isEqualTo(60);
+        assertThat(leader(cluster).machine().store().state().messages()).isEqualTo(60);
 
         cluster.crash("n3", false);
         cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
 
-        assertThat(cluster.stream(MqttStreams.QUEUE).machine().store().bytes()).isBetween(28_000L, 30_000L);
+        assertThat(leader(cluster).machine().store().bytes()).isBetween(28_000L, 30_000L);
         publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
         assertThat(publish("t", KILOBYTE, 1)).isNotNull();
     }
@@ -297,7 +298,7 @@ class MqttQueueLimitsTest {
         publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
         fill(60);
         cluster.create("S", 3, "\"max_bytes\":120000");
-        StreamLeader first = cluster.stream(MqttStreams.QUEUE);
+        StreamLeader first = leader(cluster);
         cluster.limit(storage(480_000, true));
         for (int i = 0; i < 500_000 && first.machine().store().state().messages() == 60; i++) {
             cluster.nodes.run(10_000);
@@ -307,8 +308,16 @@ class MqttQueueLimitsTest {
         cluster.crash(first.group().options().serverName(), true);
         cluster.nodes.run(10 * SECOND);
 
-        StreamMachine queue = cluster.stream(MqttStreams.QUEUE).machine();
+        StreamMachine queue = leader(cluster).machine();
         assertThat(queue.features().mqtt().dropped(MqttDrop.QUEUE_FULL))
                 .isEqualTo(60 - queue.store().state().messages());
+    }
+
+    private static StreamLeader leader(TestingMembers cluster) {
+        return cluster.members.values().stream()
+                .map(member -> member.host.stream(MqttStreams.QUEUE))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 }

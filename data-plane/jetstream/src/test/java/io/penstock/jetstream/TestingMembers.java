@@ -40,7 +40,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -217,7 +216,7 @@ final class TestingMembers {
             });
             snapshots.of(group::replaceStreams);
             member.checkpoints.put(
-                    name, () -> host.loop().execute(() -> TestingNodes.checkpoint(log, stores, parts, () -> {})));
+                    name, () -> host.loop().execute(() -> TestingCheckpoint.write(log, stores, parts, () -> {})));
             return group;
         }
 
@@ -500,15 +499,6 @@ final class TestingMembers {
     /** The name of the node that leads the stream, by its info. */
     String leader(String stream) {
         return info(stream).at("/cluster/leader").asText();
-    }
-
-    /** The stream of account A at its leader; fails when no node leads it. */
-    StreamLeader stream(String name) {
-        return members.values().stream()
-                .map(member -> member.host.stream(name))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow();
     }
 
     JsonNode createConsumer(String stream, String name, String more) {

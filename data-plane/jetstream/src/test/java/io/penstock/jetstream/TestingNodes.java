@@ -34,7 +34,6 @@ import io.penstock.storage.store.StoreTransfer;
 import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -251,7 +250,7 @@ final class TestingNodes {
         }
 
         private void checkpoint(Runnable done) {
-            TestingNodes.checkpoint(log, stores, parts, done);
+            TestingCheckpoint.write(log, stores, parts, done);
         }
     }
 
@@ -295,28 +294,6 @@ final class TestingNodes {
         cluster.nodes().forEach(name -> disks.put(name, new TestingDisk()));
         cluster.nodes().forEach(this::begin);
         awaitLeader();
-    }
-
-    /** Writes a group's changed parts and lets its log go; runs {@code done} only if a checkpoint was made. */
-    static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts, Runnable done) {
-        log.beginCheckpoint(index -> {
-            if (index < 0) {
-                return;
-            }
-            try {
-                log.force();
-                for (Checkpointed part : List.copyOf(parts)) {
-                    if (part.dirty()) {
-                        part.begin(log.appliedIndex()).write();
-                    }
-                }
-                stores.syncDirectories();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            log.checkpointed(index);
-            done.run();
-        });
     }
 
     private void begin(String name) {
