@@ -101,8 +101,7 @@ class TraceTest {
                         "HPUB trace.a 18 20\r\nNATS/1.0\r\nA: b\r\n\r\nhi\r\nPUB trace.b x.y 5\r\nhello\r\n");
                 receiver.until("hello\r\n");
                 receiver.exchange("UNSUB 1\r\n");
-                TestingSide.await(
-                        "the last line", () -> lines.stream().anyMatch(l -> l.contains("[RS- A trace.* q]")));
+                TestingSide.await("the last line", () -> lines.stream().anyMatch(l -> l.contains("[RS- A trace.* q]")));
             }
             List<String> operations = List.of(
                     "[RS+ A trace.* q 1]",
