@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,7 +36,7 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
      */
     private static final int FIRST_NESTED_FORMAT = 5;
 
-    static final int LAST_FORMAT = StateKind.values()[0].format();
+    static final int LAST_FORMAT = List.of(StateKind.values()).getFirst().format();
 
     /** About what a consumer takes in a checkpoint, which is encoded on the heap. */
     static final int CONSUMER_BYTES = 300;
