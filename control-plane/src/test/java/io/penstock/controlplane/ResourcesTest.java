@@ -76,6 +76,14 @@ class ResourcesTest extends ApiTest {
     }
 
     @Test
+    void changedObjectNamesItsCharset() {
+        Tenant tenant = Tenant.signedUp(base, "charset");
+        Answer changed = tenant.api().patch("/v1/projects/" + tenant.project(), Map.of("description", "Zürich"));
+        assertThat(changed.text("description")).isEqualTo("Zürich");
+        assertThat(changed.header("Content-Type")).isEqualTo("application/json;charset=UTF-8");
+    }
+
+    @Test
     void badSettingsAreRefusedFieldByField() {
         Tenant tenant = Tenant.signedUp(base, "bad");
         Map<String, Object> over = Map.of(

@@ -125,7 +125,7 @@ public class Commands {
             return settled.get() != null ? settled.get() : answer.apply(outcome.after());
         };
         return switch (change.key) {
-            case IGNORED -> Idempotency.respond(work.apply(Optional.empty()));
+            case IGNORED -> Idempotency.response(work.apply(Optional.empty())).build();
             case OPTIONAL -> idempotency.once(change.body, work);
             case REQUIRED -> idempotency.onceRequired(change.body, work);
         };

@@ -228,17 +228,16 @@ class Idempotency {
         }
     }
 
-    static <T> RestResponse<T> respond(Answer<T> answer) {
-        if (answer.status() == 204) {
-            return RestResponse.noContent();
-        }
+    /** The answer of an operation that takes a key has the same media type as its replay. */
+    private static <T> RestResponse<T> respond(Answer<T> answer) {
+        ResponseBuilder<T> response = response(answer);
+        return (answer.status() == 204 ? response : response.type("application/json")).build();
+    }
+
+    /** Leaves the media type to the server, which adds the charset. */
+    static <T> ResponseBuilder<T> response(Answer<T> answer) {
         return headers(
-                        ResponseBuilder.<T>create(answer.status())
-                                .entity(answer.entity())
-                                .type("application/json"),
-                        answer.etag(),
-                        answer.location())
-                .build();
+                ResponseBuilder.<T>create(answer.status()).entity(answer.entity()), answer.etag(), answer.location());
     }
 
     private static <T> ResponseBuilder<T> headers(ResponseBuilder<T> answer, String etag, String location) {
