@@ -13533,10 +13533,10 @@ export interface operations {
     createKvBucket: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
                 replace_deleted?: components["parameters"]["ReplaceDeleted"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header?: {
                 /** @description A repeat with the same key and body gets the first answer again (48 h). */
@@ -13611,10 +13611,10 @@ export interface operations {
     deleteKvBucket: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description Delete for good, without the time to restore. Works on what is deleted already. */
                 permanent?: components["parameters"]["Permanent"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header: {
                 /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
@@ -13827,10 +13827,10 @@ export interface operations {
     deleteKvEntry: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description Remove the key's history too. */
                 purge?: boolean;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header?: {
                 "If-Match"?: components["parameters"]["IfMatch"];
@@ -14628,10 +14628,10 @@ export interface operations {
     createObjectBucket: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
                 replace_deleted?: components["parameters"]["ReplaceDeleted"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header?: {
                 /** @description A repeat with the same key and body gets the first answer again (48 h). */
@@ -14703,10 +14703,10 @@ export interface operations {
     deleteObjectBucket: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description Delete for good, without the time to restore. Works on what is deleted already. */
                 permanent?: components["parameters"]["Permanent"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header: {
                 /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
@@ -17056,10 +17056,10 @@ export interface operations {
     createStream: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
                 replace_deleted?: components["parameters"]["ReplaceDeleted"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header?: {
                 /** @description A repeat with the same key and body gets the first answer again (48 h). */
@@ -17198,12 +17198,12 @@ export interface operations {
     deleteStream: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
                 /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
                 region?: components["parameters"]["StreamRegion"];
                 /** @description Delete for good, without the time to restore. Works on what is deleted already. */
                 permanent?: components["parameters"]["Permanent"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
             header: {
                 /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
