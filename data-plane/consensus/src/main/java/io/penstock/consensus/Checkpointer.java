@@ -25,13 +25,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A round freezes the dirty parts on the loop, some at a time, and writes them on a thread of its own. At its end
  * every entry applied before its start is in a durable checkpoint, but for parts whose checkpoint failed: those hold the
- * log back until a later round succeeds. Rounds come by bytes and by time.
+ * log back until a later round succeeds. Rounds come by bytes and by time. A round is paced while the
+ * journal grows slowly and nobody waits for it.
  */
 public final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long LOOK_NANOS = 1_000_000_000L;
 
-    /** While the journal is written to. */
+    /** The journal is busy when it has grown by this part of a round's bytes since the last look. */
+    private static final int BUSY_PART = 256;
+
+    /** While the journal is busy. */
     private static final long LOOK_SOON_NANOS = 100_000_000L;
 
     /** Parts frozen in one turn of the loop. */
@@ -39,6 +43,9 @@ public final class Checkpointer implements AutoCloseable {
 
     /** A turn ends earlier when freezing parts has taken this long. */
     private static final long SLICE_NANOS = 1_000_000;
+
+    /** Rounds that follow each other sooner than this have no time for pauses. */
+    private static final long MIN_PACED_INTERVAL_NANOS = 3_000_000_000L;
 
     private record Frozen(Checkpointed part, StreamStore.Checkpoint checkpoint) {}
 
@@ -59,6 +66,8 @@ public final class Checkpointer implements AutoCloseable {
     private final Set<Checkpointed> failed = new LinkedHashSet<>();
     private long lastRoundNanos;
     private long lastRoundBytes;
+    private long lookedAtBytes;
+    private double share;
     /** The log was asked for an index to begin at. */
     private boolean beginning;
 
@@ -68,7 +77,7 @@ public final class Checkpointer implements AutoCloseable {
     private volatile boolean removing;
 
     /**
-     * Starts looking whether a round is due: once a second, ten times while the journal is written to.
+     * Starts looking whether a round is due: once a second, ten times while the journal is busy.
      *
      * @param loop the group's loop
      * @param log hears {@link ReplicatedLog#checkpointed}
@@ -87,6 +96,7 @@ public final class Checkpointer implements AutoCloseable {
         this.journalBytes = journalBytes;
         this.stores = stores;
         this.policy = policy;
+        this.share = policy.share().getAsDouble();
         this.lastRoundNanos = loop.steady();
         // A node has many checkpointers, and most are idle: each has a thread only while it writes.
         this.writer = new ThreadPoolExecutor(
@@ -128,10 +138,12 @@ public final class Checkpointer implements AutoCloseable {
         if (closed) {
             return;
         }
-        long written = journalBytes.getAsLong() - lastRoundBytes;
-        loop.schedule(written > 0 ? LOOK_SOON_NANOS : LOOK_NANOS, this::look);
-        boolean bytes = written >= policy.journalBytes();
-        boolean time = loop.steady() - lastRoundNanos >= policy.intervalNanos();
+        long written = journalBytes.getAsLong();
+        loop.schedule(
+                written - lookedAtBytes > policy.journalBytes() / BUSY_PART ? LOOK_SOON_NANOS : LOOK_NANOS, this::look);
+        lookedAtBytes = written;
+        boolean bytes = written - lastRoundBytes >= policy.journalBytes() * share;
+        boolean time = loop.steady() - lastRoundNanos >= policy.intervalNanos() * share;
         if (bytes || time) {
             begin();
         }
@@ -139,6 +151,8 @@ public final class Checkpointer implements AutoCloseable {
 
     private void begin() {
         if (toVisit != null || beginning) {
+            // The next round is due, so the one under way must hurry.
+            stores.paceCheckpoints(false);
             return;
         }
         if (closed) {
@@ -161,6 +175,8 @@ public final class Checkpointer implements AutoCloseable {
             refuseWaiting();
             return;
         }
+        stores.paceCheckpoints(waiting.isEmpty() && loop.steady() - lastRoundNanos >= MIN_PACED_INTERVAL_NANOS);
+        share = policy.share().getAsDouble();
         roundStart = index;
         lastRoundNanos = loop.steady();
         lastRoundBytes = journalBytes.getAsLong();
@@ -270,6 +286,7 @@ public final class Checkpointer implements AutoCloseable {
         for (Checkpointed part : failed) {
             upTo = Math.min(upTo, part.checkpointIndex());
         }
+        stores.paceCheckpoints(false);
         log.checkpointed(durable ? upTo : 0);
         toVisit = null;
         complete(servedByRound, durable && failed.isEmpty());

@@ -122,6 +122,7 @@ public interface ReplicatedLog extends AutoCloseable {
          *
          * @param index position in the log, rising; an engine's own entries leave gaps
          * @param timestampNanos time the entry carries: the only clock
+         * @param entry null for one that this node proposed with {@link SoloLog#proposeParts}
          * @param attachment what the proposer gave, null on replay and on replicas that did not propose it
          */
         void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment);

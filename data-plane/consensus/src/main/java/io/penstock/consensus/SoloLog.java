@@ -6,6 +6,7 @@ import io.penstock.storage.journal.JournalEntry;
 import io.penstock.storage.journal.JournalGroup;
 import io.penstock.storage.journal.JournalListener;
 import io.penstock.storage.journal.JournalReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -144,6 +145,23 @@ public final class SoloLog implements ReplicatedLog {
 
     @Override
     public void propose(long timestampNanos, byte[] entry, int length, Object attachment, boolean async) {
+        append(timestampNanos, entry, null, length, attachment, async);
+    }
+
+    /**
+     * Proposes the given heap buffers as one entry, without joining them. {@link StateMachine#apply} gets null for its bytes,
+     * so the attachment must hold them. After a restart the entry is applied like any other.
+     */
+    public void proposeParts(long timestampNanos, ByteBuffer[] parts, Object attachment, boolean async) {
+        int length = 0;
+        for (ByteBuffer part : parts) {
+            length += part.remaining();
+        }
+        append(timestampNanos, null, parts, length, attachment, async);
+    }
+
+    private void append(
+            long timestampNanos, byte[] entry, ByteBuffer[] parts, int length, Object attachment, boolean async) {
         if (length > MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("entry of " + length + " bytes; the most is " + MAX_ENTRY_BYTES);
         }
@@ -157,7 +175,9 @@ public final class SoloLog implements ReplicatedLog {
         // A short entry that nobody else waits behind is written from here: two changes of thread less.
         boolean here = length <= HERE_BYTES && pending.isEmpty() && loop.idle();
         try {
-            if (here) {
+            if (parts != null) {
+                group.appendParts(nextIndex, term, timestamp, parts, async);
+            } else if (here) {
                 group.appendHere(journalEntry, async);
             } else {
                 group.append(journalEntry, async);

@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
 /** Journal, solo log, file stores and checkpointer together, on a disk that loses its power. */
@@ -196,6 +197,21 @@ class CheckpointerTest {
             assertThat(found.stream().sorted().toList()).isEqualTo(expected);
             return null;
         });
+    }
+
+    @Test
+    void startsARoundAtItsShareOfTheInterval() {
+        CheckpointPolicy staggered = CheckpointPolicy.DEFAULT.staggered(new Random(1));
+        assertThat(DoubleStream.generate(staggered.share()).limit(20))
+                .doesNotHaveDuplicates()
+                .allMatch(share -> share > 0 && share <= 1);
+
+        CheckpointPolicy early = new CheckpointPolicy(Long.MAX_VALUE, 3_600_000_000_000L, () -> 1e-6);
+        try (Node node = new Node(new TestingDisk(), Clock.systemUTC(), early)) {
+            byte[] entry = entry(1);
+            node.loop.execute(() -> node.log.propose(1, entry, entry.length, null));
+            node.await(() -> node.parts.values().stream().anyMatch(part -> part.checkpointIndex() > 0));
+        }
     }
 
     @Test

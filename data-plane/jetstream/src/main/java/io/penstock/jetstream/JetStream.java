@@ -256,6 +256,11 @@ public final class JetStream implements AutoCloseable {
                 CatchUpFigures.of(hosts, storage.journal, copies));
     }
 
+    /** Bytes written to the journal or fetched from other replicas so far. Never waits. */
+    public long writtenBytes() {
+        return storage.journal.writtenBytes() + copies.fetchedBytes();
+    }
+
     /** What JetStream holds of the heap. Never waits. */
     public MemoryLedger memory() {
         return hosts.accounts().memory();

@@ -91,4 +91,7 @@ public interface StoreFactory extends AutoCloseable {
             return !damage.isEmpty();
         }
     }
+
+    /** Sets whether checkpoints pause between their writes, also those under way. Any thread. */
+    default void paceCheckpoints(boolean paced) {}
 }

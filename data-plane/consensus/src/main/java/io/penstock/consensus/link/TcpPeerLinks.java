@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /** Peer links over TCP, all on one thread of their own. */
 public final class TcpPeerLinks implements PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(TcpPeerLinks.class);
-    private static final long TICK_MILLIS = 25;
-    private static final int PING_TICKS = 20;
+    private static final long TICK_MILLIS = 100;
+    private static final int PING_TICKS = 5;
     private static final int CONNECT_MILLIS = 1_000;
 
     private final LinkOptions options;

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param domain prefix of the API's subjects; empty for none
  * @param syncAlways whether an acknowledgement waits until the disk has the message; default true
  * @param syncIntervalNanos longest time the disk may lag behind otherwise; default two minutes
+ * @param lingerNanos the least time between two log entries of a group that are not full; default 0
  * @param strict whether a field nobody knows makes a request invalid; default true
  * @param requestQueueLimit API requests that may wait; default 10,000
  * @param infoQueueLimit API requests for information that may wait; default 10,000
@@ -45,6 +46,7 @@ public record JetStreamOptions(
         String domain,
         boolean syncAlways,
         long syncIntervalNanos,
+        long lingerNanos,
         boolean strict,
         int requestQueueLimit,
         int infoQueueLimit,
@@ -144,6 +146,7 @@ public record JetStreamOptions(
         b.syncIntervalNanos = syncIntervalNanos;
         b.maxMemory = maxMemory();
         b.maxStorage = maxStorage();
+        b.lingerNanos = lingerNanos;
         b.strict = strict;
         b.duplicateWindow = duplicateWindow();
         b.maxAckPending = maxAckPending();
@@ -183,6 +186,7 @@ public record JetStreamOptions(
         private long syncIntervalNanos = 120_000_000_000L;
         private long maxMemory = -1;
         private long maxStorage = -1;
+        private long lingerNanos;
         private boolean strict = true;
         private long duplicateWindow = 0;
         private int maxAckPending = 0;
@@ -242,6 +246,11 @@ public record JetStreamOptions(
 
         public Builder maxStorage(long value) {
             this.maxStorage = value;
+            return this;
+        }
+
+        public Builder lingerNanos(long value) {
+            lingerNanos = value;
             return this;
         }
 
@@ -363,6 +372,7 @@ public record JetStreamOptions(
                     domain,
                     syncAlways,
                     syncIntervalNanos,
+                    lingerNanos,
                     strict,
                     requestQueueLimit,
                     infoQueueLimit,

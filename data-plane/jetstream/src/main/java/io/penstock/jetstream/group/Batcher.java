@@ -2,11 +2,13 @@ package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.SoloLog;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StorageException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers records into log entries. There is no timer: while an entry is on its way, the next one fills, so that batches
- * grow with the load and a lone record waits for nothing.
+ * Gathers records into log entries. While an entry is on its way, the next one fills, so that batches grow with the
+ * load and a lone record waits for nothing. With a linger, an entry that is not full also keeps that distance from the last.
  *
  * <p>Each account's records wait in a queue of their own and keep their order. Entries are filled from the queues by
  * deficit round robin, so a record does not wait behind the backlog of another account. Owned by the loop.
@@ -45,11 +47,22 @@ final class Batcher {
 
     private static final int MAX_LENGTH_BYTES = 5;
 
+    /** Records of this average size go to a solo log without being copied into one array. */
+    private static final int LARGE_RECORD_BYTES = 4 << 10;
+
+    /** A shorter entry is still joined, so that the loop can write it itself. */
+    private static final int MIN_PARTS_BYTES = 16 << 10;
+
     /** An entry and those who wait for its records, by position. */
     static final class Entry {
         private final List<Waiter> waiters;
         private final List<Runnable> followers = new ArrayList<>();
         private final List<Lane> lanes = new ArrayList<>(2);
+
+        /** The records of an entry that was proposed in parts, or null. The log has {@link #flag} in their first bytes. */
+        List<byte[]> records;
+
+        int flag;
 
         private Entry(int records) {
             waiters = new ArrayList<>(records);
@@ -105,6 +118,7 @@ final class Batcher {
     private final GroupLoop loop;
     private final ReplicatedLog log;
     private final BooleanSupplier streamsKeepOrder;
+    private final long lingerNanos;
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
 
     /** The lanes with records, the one whose turn is next first. */
@@ -121,8 +135,12 @@ final class Batcher {
     private int inFlight;
     private long lastTime;
 
+    /** By the loop's steady clock. */
+    private long lingerUntil = Long.MIN_VALUE;
+
     /** @param streamsKeepOrder whether every replica knows {@link RecordType#KEEP_ORDER}, so that the log's time may go back */
-    Batcher(GroupLoop loop, ReplicatedLog log, BooleanSupplier streamsKeepOrder) {
+    Batcher(GroupLoop loop, ReplicatedLog log, BooleanSupplier streamsKeepOrder, long lingerNanos) {
+        this.lingerNanos = lingerNanos;
         this.streamsKeepOrder = streamsKeepOrder;
         this.loop = loop;
         this.log = log;
@@ -167,11 +185,19 @@ final class Batcher {
         return inFlight == 0 && isEmpty();
     }
 
-    /** Proposes what may go now. */
-    void pump() {
+    /** Proposes what may go now. Returns the nanoseconds that the linger holds the rest back, or 0. */
+    long pump() {
         while (waitingRecords > 0 && (inFlight == 0 || (inFlight < FULL_ENTRIES_IN_FLIGHT && hasFullEntry()))) {
+            if (lingerNanos > 0) {
+                long now = loop.steady();
+                if (now < lingerUntil && !hasFullEntry()) {
+                    return lingerUntil - now;
+                }
+                lingerUntil = now + lingerNanos;
+            }
             propose(fill());
         }
+        return 0;
     }
 
     private boolean hasFullEntry() {
@@ -247,17 +273,42 @@ final class Batcher {
             size += MAX_LENGTH_BYTES + chosen.get(i).length;
             async = async && entry.waiters.get(i).async();
         }
-        ByteWriter bytes = new ByteWriter(size + ReplicatedLog.SPARE_BYTES);
         boolean keepOrder = streamsKeepOrder.getAsBoolean();
         int flag = keepOrder ? RecordType.KEEP_ORDER : 0;
-        for (byte[] record : chosen) {
-            bytes.varint(record.length).u8(record[0] | flag).raw(record, 1, record.length - 1);
-        }
-        chosen.clear();
         long time = nextTime(keepOrder);
         lastTime = time + entry.waiters.size();
         inFlight++;
+        // Raft needs an entry in one array.
+        if (log instanceof SoloLog solo && size > MIN_PARTS_BYTES && size / chosen.size() >= LARGE_RECORD_BYTES) {
+            entry.records = List.copyOf(chosen);
+            entry.flag = flag;
+            chosen.clear();
+            solo.proposeParts(time, parts(entry), entry, async);
+            return;
+        }
+        ByteWriter bytes = new ByteWriter(size + ReplicatedLog.SPARE_BYTES);
+        for (byte[] record : chosen) {
+            head(bytes, record, flag).raw(record, 1, record.length - 1);
+        }
+        chosen.clear();
         log.propose(time, bytes.array(), bytes.length(), entry, async);
+    }
+
+    private static ByteWriter head(ByteWriter out, byte[] record, int flag) {
+        return out.varint(record.length).u8(record[0] | flag);
+    }
+
+    private static ByteBuffer[] parts(Entry entry) {
+        ByteBuffer[] parts = new ByteBuffer[2 * entry.records.size()];
+        ByteWriter heads = new ByteWriter((MAX_LENGTH_BYTES + 1) * entry.records.size());
+        int next = 0;
+        for (byte[] record : entry.records) {
+            int start = heads.length();
+            head(heads, record, entry.flag);
+            parts[next++] = ByteBuffer.wrap(heads.array(), start, heads.length() - start);
+            parts[next++] = ByteBuffer.wrap(record, 1, record.length - 1);
+        }
+        return parts;
     }
 
     /** An entry of ours has its outcome; what waited for it is added to {@code released}. */

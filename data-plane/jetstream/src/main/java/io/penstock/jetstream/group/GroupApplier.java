@@ -65,7 +65,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     private volatile boolean stopped;
     private boolean writable;
-    private boolean awaitsClock;
+    private boolean pumpScheduled;
     private String leader = "";
     private volatile long leaderSince;
     private long leaderSinceSteady;
@@ -89,7 +89,8 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         this.batcher = new Batcher(
                 context.loop(),
                 log,
-                () -> !name.replicated() || assignments.get().supports(ClusterFeature.KEEP_ORDER));
+                () -> !name.replicated() || assignments.get().supports(ClusterFeature.KEEP_ORDER),
+                context.options().lingerNanos());
         this.reads = new ReadBarrier(context.loop(), log);
         this.freshness = new Freshness(
                 context.loop(), log, name.replicated(), () -> assignments.get().expelled(), listener::freshnessChanged);
@@ -97,12 +98,11 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     /** Proposes what is gathered, unless the node's clock waits for its first comparison. */
     public void pump() {
-        if (!context.clock().starting()) {
-            batcher.pump();
-        } else if (hasRecords() && !awaitsClock) {
-            awaitsClock = true;
-            var _ = loop().schedule(CLOCK_POLL_NANOS, () -> {
-                awaitsClock = false;
+        long wait = context.clock().starting() ? CLOCK_POLL_NANOS : batcher.pump();
+        if (wait > 0 && hasRecords() && !pumpScheduled) {
+            pumpScheduled = true;
+            var _ = loop().schedule(wait, () -> {
+                pumpScheduled = false;
                 context.soon();
             });
         }
@@ -152,6 +152,29 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         assert loop().inLoop();
         batcher.sawTime(timestampNanos);
         Batcher.Entry own = attachment instanceof Batcher.Entry e ? e : null;
+        int records = entry == null
+                ? applyParts(index, timestampNanos, own)
+                : applyJoined(index, timestampNanos, entry, length, own);
+        batcher.sawTime(timestampNanos + records);
+        if (own != null) {
+            batcher.settled(own, released);
+        }
+    }
+
+    private int applyParts(long index, long timestampNanos, Batcher.Entry own) {
+        int position = 0;
+        for (byte[] record : own.records) {
+            byte type = record[0];
+            record[0] = (byte) (type | own.flag);
+            ApplyResult result = streams.apply(index, position, timestampNanos + position, record, 0, record.length);
+            // The waiter may propose the record again.
+            record[0] = type;
+            own.answer(position++, result);
+        }
+        return position;
+    }
+
+    private int applyJoined(long index, long timestampNanos, byte[] entry, int length, Batcher.Entry own) {
         ByteReader in = new ByteReader(entry, 0, length);
         int position = 0;
         while (in.hasMore()) {
@@ -164,10 +187,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
             }
             position++;
         }
-        batcher.sawTime(timestampNanos + position);
-        if (own != null) {
-            batcher.settled(own, released);
-        }
+        return position;
     }
 
     @Override

@@ -146,7 +146,7 @@ public final class NodeStorage {
                 disk,
                 directory,
                 journal::writtenBytes,
-                CheckpointPolicy.DEFAULT,
+                CheckpointPolicy.DEFAULT.staggered(host.random()),
                 events,
                 room,
                 storeOptions,

@@ -28,6 +28,36 @@ class BatcherTest {
     };
 
     @Test
+    void aLingerDelaysNeitherTheFirstEntryNorAFullOne() {
+        TestingGroupLoop loop = new TestingGroupLoop();
+        TestingLog log = new TestingLog(loop);
+        Batcher batcher = new Batcher(loop, log, () -> false, 5_000);
+        log.start(
+                new TestingIdleMachine() {
+                    @Override
+                    public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
+                        batcher.settled((Batcher.Entry) attachment, new ArrayList<>());
+                    }
+                },
+                0);
+        batcher.add("A", new byte[1], FORCED);
+        assertThat(batcher.pump()).isZero();
+
+        loop.advance(2_000);
+        batcher.add("A", new byte[1], FORCED);
+        assertThat(batcher.pump()).isEqualTo(3_000);
+        batcher.add("B", new byte[1], FORCED);
+        loop.advance(3_000);
+        batcher.pump();
+        loop.runAll();
+        assertThat(log.lastIndex()).isEqualTo(2);
+
+        batcher.add("A", new byte[256 << 10], FORCED);
+        batcher.pump();
+        assertThat(batcher.isEmpty()).isTrue();
+    }
+
+    @Test
     void anEntryOfAsyncRecordsAloneIsNotForced() {
         assertThat(asyncEntries(ASYNC, ASYNC)).isOne();
     }
@@ -42,7 +72,7 @@ class BatcherTest {
     void aRecordDoesNotWaitBehindTheBacklogOfAnotherAccount() {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
-        Batcher batcher = new Batcher(loop, log, () -> false);
+        Batcher batcher = new Batcher(loop, log, () -> false, 0);
         List<String> order = new ArrayList<>();
         log.start(
                 new TestingIdleMachine() {
@@ -79,7 +109,7 @@ class BatcherTest {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
         log.start(new TestingIdleMachine(), 0);
-        Batcher batcher = new Batcher(loop, log, () -> false);
+        Batcher batcher = new Batcher(loop, log, () -> false, 0);
         for (int i = 0; i < 96; i++) {
             batcher.add("A", new byte[] {(byte) RecordType.CONSUMER_PUT.code()}, FORCED);
         }
@@ -94,7 +124,7 @@ class BatcherTest {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
         log.start(new TestingIdleMachine(), 0);
-        Batcher batcher = new Batcher(loop, log, () -> false);
+        Batcher batcher = new Batcher(loop, log, () -> false, 0);
         for (Waiter waiter : records) {
             batcher.add("A", new byte[1], waiter);
         }

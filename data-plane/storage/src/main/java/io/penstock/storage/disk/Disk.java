@@ -43,9 +43,10 @@ public interface Disk {
      * Writes an existing file back from a position on, in small steps, so that a force of another file waits for one step
      * at most. The caller must still force the file. A disk may do nothing.
      *
+     * @param afterStep runs after each step, and may pause
      * @throws IOException like a failed force
      */
-    default void writeBack(Path path, long from) throws IOException {}
+    default void writeBack(Path path, long from, Runnable afterStep) throws IOException {}
 
     /** Names in a directory, in no order; empty when there is no such directory. */
     List<String> list(Path directory) throws IOException;

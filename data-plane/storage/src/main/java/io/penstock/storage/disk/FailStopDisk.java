@@ -111,8 +111,8 @@ public final class FailStopDisk extends ForwardingDisk {
     }
 
     @Override
-    public void writeBack(Path path, long from) throws IOException {
-        sync(path, () -> disk.writeBack(path, from));
+    public void writeBack(Path path, long from, Runnable afterStep) throws IOException {
+        sync(path, () -> disk.writeBack(path, from, afterStep));
     }
 
     private final class GuardedFile extends ForwardingFile {

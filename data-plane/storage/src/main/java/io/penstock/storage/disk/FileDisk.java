@@ -38,7 +38,7 @@ public final class FileDisk implements Disk {
 
     /** Java syncs a range only through a mapping (msync). Linux ignores that call unless the file is open for writing. */
     @Override
-    public void writeBack(Path path, long from) throws IOException {
+    public void writeBack(Path path, long from, Runnable afterStep) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment file;
@@ -51,6 +51,7 @@ public final class FileDisk implements Disk {
             long last = file.byteSize() - WRITE_BACK_BYTES;
             for (long at = from & -WRITE_BACK_BYTES; at < last; at += WRITE_BACK_BYTES) {
                 file.asSlice(at, WRITE_BACK_BYTES).force();
+                afterStep.run();
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();

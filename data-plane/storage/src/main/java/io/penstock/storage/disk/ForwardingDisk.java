@@ -53,8 +53,8 @@ abstract class ForwardingDisk implements Disk {
     }
 
     @Override
-    public void writeBack(Path path, long from) throws IOException {
-        disk.writeBack(path, from);
+    public void writeBack(Path path, long from, Runnable afterStep) throws IOException {
+        disk.writeBack(path, from, afterStep);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +46,9 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
 
     /** With more new bytes than this the checkpoints are falling behind, and forcing whole files is faster. */
     private static final long MAX_WRITE_BACK_BYTES = 72 << 20;
+
+    /** A paced checkpoint leaves the disk to the journal for this long after each step. */
+    private static final long PAUSE_NANOS = 15_000_000;
 
     private final FileStreamStore store;
     private final StoreContext context;
@@ -183,9 +187,16 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         boolean inSteps = forcing.stream().mapToLong(Unforced::bytes).sum() <= MAX_WRITE_BACK_BYTES;
         for (Unforced each : forcing) {
             if (inSteps && each.bytes >= MIN_WRITE_BACK_BYTES) {
-                context.disk.writeBack(each.block.path, each.from);
+                context.disk.writeBack(each.block.path, each.from, this::pause);
             }
             force(each.block.path);
+        }
+    }
+
+    private void pause() {
+        // Closing the store waits for its checkpoint.
+        if (context.pacedCheckpoints && !store.deleted) {
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 

@@ -27,6 +27,9 @@ public final class StoreContext {
     /** Whether large manifests may be written in chunks. Asked on the loop. */
     public BooleanSupplier chunkedManifests = () -> false;
 
+    /** Whether checkpoints pause between their writes. Any thread. */
+    public volatile boolean pacedCheckpoints;
+
     /** Null when the node has no archive. Set before a store is opened. */
     public ObjectArchive archive;
 

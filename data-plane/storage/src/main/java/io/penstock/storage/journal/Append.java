@@ -1,6 +1,7 @@
 package io.penstock.storage.journal;
 
 import io.penstock.storage.journal.Frame.Kind;
+import java.nio.ByteBuffer;
 
 /** A frame on its way to the journal. */
 final class Append {
@@ -12,8 +13,10 @@ final class Append {
     final long term;
     final long index;
     final long timestampNanos;
-    final byte[] payload;
-    final int offset;
+
+    /** Heap buffers that make up the payload; their positions never move. */
+    final ByteBuffer[] parts;
+
     final int length;
 
     /** Whether the waiters are told only when it is on disk. */
@@ -32,9 +35,7 @@ final class Append {
             long term,
             long index,
             long timestampNanos,
-            byte[] payload,
-            int offset,
-            int length,
+            ByteBuffer[] parts,
             boolean durable,
             JournalCallback callback) {
         this.kind = kind;
@@ -43,15 +44,22 @@ final class Append {
         this.term = term;
         this.index = index;
         this.timestampNanos = timestampNanos;
-        this.payload = payload;
-        this.offset = offset;
-        this.length = length;
+        this.parts = parts;
+        int bytes = 0;
+        for (ByteBuffer part : parts) {
+            bytes = Math.addExact(bytes, part.remaining());
+        }
+        if (bytes > Frame.MAX_PAYLOAD) {
+            throw new IllegalArgumentException("entry of " + bytes + " bytes; the most is " + Frame.MAX_PAYLOAD);
+        }
+        this.length = bytes;
         this.durable = durable;
         this.callback = callback;
     }
 
     static Append control(Kind kind, int group, long term, long index, byte[] payload, JournalCallback callback) {
-        return new Append(kind, group, (byte) 0, term, index, 0, payload, 0, payload.length, true, callback);
+        return new Append(
+                kind, group, (byte) 0, term, index, 0, new ByteBuffer[] {ByteBuffer.wrap(payload)}, true, callback);
     }
 
     int size() {

@@ -89,7 +89,9 @@ final class Frame {
         crc.reset();
         update(crc, target, at, 4);
         update(crc, target, at + 8, HEADER - 8);
-        crc.update(append.payload, append.offset, append.length);
+        for (ByteBuffer part : append.parts) {
+            crc.update(part.array(), part.arrayOffset() + part.position(), part.remaining());
+        }
         target.putInt(at + 4, (int) crc.getValue());
     }
 

@@ -2,6 +2,7 @@ package io.penstock.storage.journal;
 
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.Frame.Kind;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,13 @@ public final class JournalGroup {
         journal.append(List.of(toFrame(entry, !async, null)), false);
     }
 
+    /** Appends an entry of type 0 whose payload is the given heap buffers in a row. Nobody may change them until it is done. */
+    public void appendParts(long index, long term, long timestampNanos, ByteBuffer[] parts, boolean async) {
+        journal.append(
+                List.of(new Append(Kind.ENTRY, id(), (byte) 0, term, index, timestampNanos, parts, !async, null)),
+                false);
+    }
+
     /**
      * As {@link #append}, by a caller with nothing else to do: when nobody is writing it writes and forces itself and
      * the listener hears on this thread, before the call returns. It does not when the entry needs a force and forces are slow.
@@ -123,10 +131,6 @@ public final class JournalGroup {
     }
 
     private Append toFrame(JournalEntry entry, boolean durable, JournalCallback callback) {
-        if (entry.length() > Frame.MAX_PAYLOAD) {
-            throw new IllegalArgumentException(
-                    "entry of " + entry.length() + " bytes; the most is " + Frame.MAX_PAYLOAD);
-        }
         return new Append(
                 Kind.ENTRY,
                 id(),
@@ -134,9 +138,7 @@ public final class JournalGroup {
                 entry.term(),
                 entry.index(),
                 entry.timestampNanos(),
-                entry.payload(),
-                0,
-                entry.length(),
+                new ByteBuffer[] {ByteBuffer.wrap(entry.payload(), 0, entry.length())},
                 durable,
                 callback);
     }
@@ -262,7 +264,7 @@ public final class JournalGroup {
             case SUFFIX -> state.cutSuffix(append.index);
             case PREFIX -> state.cutPrefix(append.index);
             case RESET -> state.reset(append.index);
-            case VOTE -> state.vote(append.term, new String(append.payload, StandardCharsets.UTF_8));
+            case VOTE -> state.vote(append.term, new String(append.parts[0].array(), StandardCharsets.UTF_8));
             default -> {}
         }
     }

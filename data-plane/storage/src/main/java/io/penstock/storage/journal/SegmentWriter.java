@@ -116,11 +116,17 @@ final class SegmentWriter {
         }
         append.location = current.number << 32 | position();
         Frame.putHeader(buffer, current.number, (int) synced, append, crc);
-        int offset = append.offset;
-        int end = append.offset + append.length;
+        for (ByteBuffer part : append.parts) {
+            put(part);
+        }
+    }
+
+    private void put(ByteBuffer part) throws IOException {
+        int offset = part.arrayOffset() + part.position();
+        int end = offset + part.remaining();
         while (offset < end) {
             int chunk = Math.min(buffer.remaining(), end - offset);
-            buffer.put(append.payload, offset, chunk);
+            buffer.put(part.array(), offset, chunk);
             offset += chunk;
             if (!buffer.hasRemaining()) {
                 flush();
@@ -280,8 +286,10 @@ final class SegmentWriter {
     /** Has a file made for the next segment when it will soon be needed and there is none. */
     void prepare() {
         boolean bulk = written > MAX_PREPARED_BYTES_PER_FORCE * forces;
-        if (preparer != null && !bulk && spares.size() == 0 && written > options.segmentBytes() / PREPARE_PART) {
-            preparer.want(current.number + 1);
+        long beyond = written - options.segmentBytes() / PREPARE_PART;
+        if (preparer != null && !bulk && spares.size() == 0 && beyond > 0) {
+            // The file is complete when the segment is eleven twelfths full.
+            preparer.want(current.number + 1, beyond * 3 / 2);
         }
     }
 

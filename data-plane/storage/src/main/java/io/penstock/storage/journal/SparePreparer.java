@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * Writes the file of the next segment full of zeros beforehand, on a thread of its own. A force of a file that grows
  * waits for the file system's own journal, and for what others have in it; of one whose blocks were written before it
  * waits for the data alone. Segments that are used again are as good, so this is for the time before there are any.
+ * The zeros keep pace with the journal's own writes, because a burst of them would delay its forces.
  */
 final class SparePreparer {
     private static final Logger LOG = LoggerFactory.getLogger(SparePreparer.class);
@@ -50,6 +51,9 @@ final class SparePreparer {
 
     private Thread thread;
 
+    /** How much of the file should be written by now. */
+    private long dueBytes;
+
     /** @param bytes how long a prepared file is */
     SparePreparer(Disk disk, Path directory, int bytes) {
         this.disk = disk;
@@ -57,8 +61,12 @@ final class SparePreparer {
         this.bytes = bytes;
     }
 
-    /** Begins to prepare a file for this segment, if there is none and it was not tried. */
-    synchronized void want(long segment) {
+    /** Prepares the first {@code due} bytes of a file for this segment, if there is none and it was not tried. */
+    synchronized void want(long segment, long due) {
+        if (state == State.BUSY && due / STEP_BYTES > dueBytes / STEP_BYTES) {
+            notifyAll();
+        }
+        dueBytes = due;
         if (state != State.IDLE || segment == wantedFor) {
             return;
         }
@@ -100,7 +108,7 @@ final class SparePreparer {
     private boolean write(Path path) throws IOException {
         try (DiskFile target = disk.open(path)) {
             for (int at = 0; at < bytes; at += STEP_BYTES) {
-                if (closed()) {
+                if (!awaitDue(at)) {
                     return false;
                 }
                 writeZeros(target, at, Math.min(bytes, at + STEP_BYTES));
@@ -132,8 +140,16 @@ final class SparePreparer {
         }
     }
 
-    private synchronized boolean closed() {
-        return state == State.CLOSED;
+    /** Returns false when nothing more is to be written. */
+    private synchronized boolean awaitDue(long position) {
+        try {
+            while (state == State.BUSY && dueBytes < position) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            return false;
+        }
+        return state == State.BUSY;
     }
 
     /** Prepares no more, and waits until nothing is being written. */
@@ -144,6 +160,7 @@ final class SparePreparer {
             unused = state == State.IDLE ? null : file;
             state = State.CLOSED;
             busy = thread;
+            notifyAll();
         }
         if (busy != null) {
             try {

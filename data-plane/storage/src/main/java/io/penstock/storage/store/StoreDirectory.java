@@ -441,6 +441,11 @@ public final class StoreDirectory implements StoreFactory {
     }
 
     @Override
+    public void paceCheckpoints(boolean paced) {
+        context.pacedCheckpoints = paced;
+    }
+
+    @Override
     public void syncDirectories() throws IOException {
         context.packedInRound.set(0);
         List<Path> directories;

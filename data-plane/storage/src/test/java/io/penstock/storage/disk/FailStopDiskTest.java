@@ -70,11 +70,12 @@ class FailStopDiskTest {
     void aFailedWriteBackCountsAsAFailedSync() {
         Disk failing = new FailStopDisk(new TestingByteCounter(below) {
             @Override
-            public void writeBack(Path path, long from) throws IOException {
+            public void writeBack(Path path, long from, Runnable afterStep) throws IOException {
                 throw new IOException("Input/output error");
             }
         });
-        assertThatThrownBy(() -> failing.writeBack(STORE.resolve("a"), 0)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> failing.writeBack(STORE.resolve("a"), 0, () -> {}))
+                .isInstanceOf(IOException.class);
         assertThat(failing.failure()).contains("fsync of /store/a failed");
     }
 
@@ -82,12 +83,12 @@ class FailStopDiskTest {
     void writingBackARealFileChangesNothingAndAMissingOneDoesNotStopTheDisk(@TempDir Path folder) throws IOException {
         Disk real = new FailStopDisk(FileDisk.INSTANCE);
         Path file = folder.resolve("a");
-        assertThatThrownBy(() -> real.writeBack(file, 0)).isInstanceOf(NoSuchFileException.class);
+        assertThatThrownBy(() -> real.writeBack(file, 0, () -> {})).isInstanceOf(NoSuchFileException.class);
         for (int size : new int[] {0, 1 << 20, 2_000_001}) {
             byte[] bytes = new byte[size];
             new Random(size).nextBytes(bytes);
             Files.write(file, bytes);
-            real.writeBack(file, 12_345);
+            real.writeBack(file, 12_345, () -> {});
             assertThat(real.readAll(file)).isEqualTo(bytes);
         }
         assertThat(real.failure()).isNull();

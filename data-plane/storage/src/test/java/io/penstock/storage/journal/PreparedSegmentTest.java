@@ -67,6 +67,21 @@ class PreparedSegmentTest {
     }
 
     @Test
+    void writesZerosOnlyAsFarAsTheyAreDue() throws Exception {
+        TestingDisk disk = new TestingDisk();
+        disk.createDirectories(DIRECTORY);
+        SparePreparer preparer = new SparePreparer(disk, DIRECTORY, 1 << 20);
+        for (int step = 0; step < 3; step++) {
+            int due = step * (256 << 10);
+            preparer.want(2, due);
+            await(() -> prepared(disk).stream().anyMatch(path -> disk.bytes(path).length == due + (256 << 10)));
+            assertThat(preparer.take()).isNull();
+        }
+        preparer.close();
+        assertThat(prepared(disk)).isEmpty();
+    }
+
+    @Test
     void takesThePreparedFileForTheNextSegment() {
         TestingDisk disk = new TestingDisk();
         try (Journal journal = open(disk)) {

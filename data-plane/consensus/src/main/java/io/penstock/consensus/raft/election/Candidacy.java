@@ -140,16 +140,23 @@ public final class Candidacy {
         }
     }
 
-    /** Called many times in an election timeout. Returns a pre-vote to hold when the leader is missing and it is this replica's turn. */
-    public synchronized Optional<PreVote> tick(ElectionView view, long now, RandomGenerator random) {
+    /** The part of {@link #tick} that needs no view. While it returns false, the caller may skip the rest. */
+    public synchronized boolean missesLeader(String leader, long now) {
         if (now - tickedAt > electionNanos / MARGIN && now - heardAt > electionNanos) {
             // This process was paused, so what the leader sent may still be unread.
             heardAt = now - electionNanos;
         }
         tickedAt = now;
+        boolean missing =
+                leader.isEmpty() || (!leader.equals(self) && now - heardAt > electionNanos + electionNanos / MARGIN);
+        preVoteWanted &= missing;
+        return missing;
+    }
+
+    /** Called many times in an election timeout. Returns a pre-vote to hold when the leader is missing and it is this replica's turn. */
+    public synchronized Optional<PreVote> tick(ElectionView view, long now, RandomGenerator random) {
         String leader = view.leader();
-        boolean missing = leader.isEmpty() || now - heardAt > electionNanos + electionNanos / MARGIN;
-        List<String> candidates = missing && view.running() ? candidates(view, leader) : List.of();
+        List<String> candidates = missesLeader(leader, now) && view.running() ? candidates(view, leader) : List.of();
         int rank = candidates.indexOf(self);
         if (rank < 0 || candidates.size() <= view.voters().size() / 2) {
             preVoteWanted = false;

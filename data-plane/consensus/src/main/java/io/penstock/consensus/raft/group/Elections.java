@@ -94,7 +94,7 @@ final class Elections {
         if (state.unsure() && engine.get() != null && tail.regained(now)) {
             state.regained();
         }
-        if (state.counts()) {
+        if (state.counts() && candidacy.missesLeader(leader.get(), now)) {
             candidacy.tick(view(), now, ThreadLocalRandom.current()).ifPresent(this::hold);
         }
     }

@@ -30,7 +30,11 @@ final class EnginePool extends ThreadPoolExecutor {
                 60,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                Thread.ofPlatform().name("raft-pool-", 0).daemon().factory());
+                Thread.ofPlatform()
+                        .name("raft-pool-", 0)
+                        .inheritInheritableThreadLocals(false)
+                        .daemon()
+                        .factory());
     }
 
     /** Has the engine use it for a group; as often as wanted. */

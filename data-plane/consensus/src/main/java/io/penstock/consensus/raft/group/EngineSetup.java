@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import io.penstock.consensus.raft.rpc.GroupOptions;
+import io.penstock.consensus.raft.rpc.HeartbeatTimers;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.slf4j.Logger;
@@ -19,7 +20,6 @@ public final class EngineSetup {
             "jraft.timer.global_vote_timer_workers",
             "jraft.timer.global_step_down_timer_workers",
             "jraft.timer.global_snapshot_timer_workers",
-            "jraft.timer.global_scheduler_workers",
             "jraft.closure.threadpool.size.min",
             "jraft.internal.closure.threadpool.size.min",
             "jraft.rpc.closure.threadpool.size.min");
@@ -83,6 +83,7 @@ public final class EngineSetup {
         target.setRaftMetaUri("journal");
         target.setSnapshotUri("mark");
         var raft = target.getRaftOptions();
+        raft.setElectionHeartbeatFactor(HeartbeatTimers.PER_TIMEOUT);
         raft.setDisruptorBufferSize(1024);
         raft.setMaxElectionDelayMs(options.spreadMillis());
         raft.setMaxLogsInMemoryBytes(node.memory().logBudget());
