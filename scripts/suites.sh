@@ -46,7 +46,7 @@ short_lived_nodes() {
   export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server}
   # Bytecode is verified in the unit tests. At its own address, the start-up cache is mapped without being rewritten.
   local flags="-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0"
-  export PENSTOCK_JAVA_OPTS="$flags ${PENSTOCK_JAVA_OPTS:-}"
+  export PENSTOCK_JAVA_OPTS="$flags -Dpenstock.noWarmUp=true ${PENSTOCK_JAVA_OPTS:-}"
   export PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS=${PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS:-$flags}
 }
 

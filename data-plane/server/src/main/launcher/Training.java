@@ -1,3 +1,5 @@
+import io.penstock.server.warmup.TrainingEndpoint;
+import io.penstock.server.warmup.TrainingLoad;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -78,7 +80,7 @@ public final class Training {
     private void alone(String recording) throws IOException, InterruptedException {
         int port = freePort();
         Process trainee = start("alone", port, "", recording);
-        untilItWorks(trainee, () -> TrainingLoad.createStreams(port, 1));
+        untilItWorks(trainee, () -> TrainingLoad.createStreams(anonymous(port), 1));
         load(trainee, port, port);
         trainee.destroy();
         awaitEnd(trainee);
@@ -104,10 +106,10 @@ public final class Training {
         Process trainee = start("member", port, watched, recording);
         untilItWorks(trainee, () -> get(monitor, "/healthz"));
         untilItWorks(trainee, () -> get(monitor, "/varz"));
-        untilItWorks(trainee, () -> TrainingLoad.createStreams(port, 2));
+        untilItWorks(trainee, () -> TrainingLoad.createStreams(anonymous(port), 2));
         load(trainee, port, otherPort);
-        untilItWorks(trainee, () -> TrainingLoad.transferLeader(port));
-        untilItWorks(trainee, () -> TrainingLoad.round(0, port, port));
+        untilItWorks(trainee, () -> TrainingLoad.transferLeader(anonymous(port)));
+        untilItWorks(trainee, () -> TrainingLoad.round(0, anonymous(port), user(port)));
         trainee.destroy();
         // The other node would go on calling elections, and take processor time from the writing of the cache.
         if (!trainee.waitFor(Duration.ofSeconds(10))) {
@@ -121,8 +123,16 @@ public final class Training {
             int round = i;
             int publisher = round % 3 == 1 ? otherPort : port;
             int subscriber = round % 3 == 2 ? otherPort : port;
-            untilItWorks(trainee, () -> TrainingLoad.round(round, publisher, subscriber));
+            untilItWorks(trainee, () -> TrainingLoad.round(round, anonymous(publisher), user(subscriber)));
         }
+    }
+
+    private static TrainingEndpoint anonymous(int port) {
+        return TrainingEndpoint.plain(port, "");
+    }
+
+    private static TrainingEndpoint user(int port) {
+        return TrainingEndpoint.plain(port, ",\"user\":\"a\",\"pass\":\"a\"");
     }
 
     private Process start(String name, int port, String more, String jvmOptions) throws IOException {
@@ -131,7 +141,7 @@ public final class Training {
                 listen: "127.0.0.1:%d"
                 server_name: %s
                 ports_file_dir: "%s"
-                jetstream { store_dir: "%s" }
+                jetstream { store_dir: "%s", warm_up: false }
                 accounts {
                     A { users: [ {user: a, password: a} ], jetstream: enabled }
                     $SYS { users: [ {user: s, password: s} ] }

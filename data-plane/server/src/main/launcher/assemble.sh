@@ -33,7 +33,8 @@ chmod +x "$dist/nats-server.new"
 mv "$dist/nats-server.new" "$dist/nats-server"
 
 mkdir -p "$lib/training"
-cp "$here"/Training*.java "$lib/training"
+rm -f "$lib"/training/*.java
+cp "$here/Training.java" "$lib/training"
 sed -e "s|@NAME@|$name|g" "$here/train-caches.sh" >"$dist/train-caches.new"
 chmod +x "$dist/train-caches.new"
 mv "$dist/train-caches.new" "$dist/train-caches"

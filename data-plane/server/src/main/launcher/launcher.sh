@@ -80,22 +80,33 @@ collector="-XX:+UseSerialGC -Dpenstock.assumedAlone=true"
 tuning="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=700 -XX:FreqInlineSize=100"
 # A method that was hot in training runs as C1 code for about 200 times this many calls before it is profiled for C2.
 tiers=-XX:Tier2ProfileDelayFactor=25
+small_heap= trim_native=
 if clustered "$@"; then
     cache=$home/lib/@NAME@.cluster.aot
     # A pause longer than the election time-out costs a node all that it leads.
     collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=15 -XX:MaxTenuringThreshold=1"
+    # The heap starts small and grows with the load. HeapTrimmer shrinks it again with concurrent cycles.
+    small_heap="-Xms48m -XX:G1HeapRegionSize=2m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50"
+    small_heap="$small_heap -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=35"
+    small_heap="$small_heap -XX:+ExplicitGCInvokesConcurrent -Dpenstock.trimHeap=true"
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    # The JVM warns where the C library cannot trim.
+    for glibc in /lib/*/libc.so.6 /lib64/libc.so.6; do
+        [ ! -e "$glibc" ] || trim_native=-XX:TrimNativeHeapInterval=10000
+    done
+    # C2 runs at a low priority, which CompilerPriority sets once for all its threads.
+    tuning="$tuning $trim_native -XX:-UseDynamicNumberOfCompilerThreads -Dpenstock.compilerNice=10"
+    # At its own address, only the used pages of the start-up cache become resident.
+    tuning="$tuning -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
     # Replication has much more hot code: C1 takes it after four calls, and C2 only what stays hot.
-    tiers="-XX:Tier0InvokeNotifyFreqLog=2 -XX:Tier2ProfileDelayFactor=2000"
-    # Only where the kernel gives them on request: elsewhere the JVM would complain, or has them anyway.
-    pages=/sys/kernel/mm/transparent_hugepage/enabled
-    if [ -r $pages ] && read -r given <$pages; then
-        case $given in
-            *"[madvise]"*) tuning="$tuning -XX:+UseTransparentHugePages" ;;
-        esac
-    fi
+    tiers="-XX:Tier0InvokeNotifyFreqLog=2 -XX:Tier2ProfileDelayFactor=1000"
 fi
 case "$PENSTOCK_JAVA_OPTS" in
-    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
+    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= small_heap= ;;
+esac
+# An operator's own sizes could contradict these.
+case "${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $PENSTOCK_JAVA_OPTS" in
+    *-Xm[sn]* | *InitialHeap* | *InitialRAM* | *MinHeap* | *HeapFreeRatio* | *NewSize* | *RegionSize* | *ExplicitGC*) small_heap= ;;
 esac
 
 @MEMORY@
@@ -125,4 +136,4 @@ if [ -r /proc/$$/status ]; then
 fi
 # The JVM samples threads for Flight Recorder with USR2 by default, which would start lame duck mode.
 export _JAVA_SR_SIGNUM="${_JAVA_SR_SIGNUM:-16}"
-exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $tuning $memory $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"
+exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $small_heap $tuning $memory $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

@@ -28,7 +28,7 @@ java_home=${PENSTOCK_TRAINER_JDK:-$(PENSTOCK_PRINT_JAVA_HOME=1 "$home/nats-serve
 train() {
     [ ! -e "$caches.$1.aot" ] || return 0
     work=$(mktemp -d)
-    if ! "$java_home/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$home/lib/training/Training.java" \
+    if ! "$java_home/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$caches.jar" "$home/lib/training/Training.java" \
         "$1" "$home/nats-server" "$caches.$1.aot" "$work" >"$work/log" 2>&1; then
         echo "The start-up cache '$1' could not be trained: $(tail -n 1 "$work/log")" >&2
         if cp "$work/log" "$home/lib/training/$1.log"; then

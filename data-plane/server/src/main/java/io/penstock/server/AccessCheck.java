@@ -11,12 +11,11 @@ import io.penstock.server.config.ServerOptions;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.log.LogSettings;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.warmup.ScratchFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
  * For {@code -t}: puts accounts, users and trust into force on a broker that never listens, and so finds what a start
@@ -35,11 +34,8 @@ final class AccessCheck {
                 install(options, options.auth());
                 return;
             }
-            Path scratch = Files.createTempDirectory("nats-server-check");
-            try {
-                install(options, withFolder(options.auth(), scratch));
-            } finally {
-                delete(scratch);
+            try (ScratchFolder scratch = new ScratchFolder(Files.createTempDirectory("nats-server-check"))) {
+                install(options, withFolder(options.auth(), scratch.path()));
             }
         } catch (AuthConfigException e) {
             throw new ConfigException(null, e.getMessage());
@@ -83,13 +79,5 @@ final class AccessCheck {
                         operator.preload(),
                         operator.pinnedAccounts(),
                         operator.defaultSentinel()));
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }

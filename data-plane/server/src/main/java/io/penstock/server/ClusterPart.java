@@ -54,7 +54,7 @@ final class ClusterPart implements ClusterJoin {
     private final Consumer<String> accounts;
     private final PeerLinks links;
     private final PeerTrust trust;
-    private final long begunNanos;
+    private final NodeEnvironment environment;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("metadata-writer").daemon().factory());
     private volatile ClusterNode node;
@@ -75,7 +75,7 @@ final class ClusterPart implements ClusterJoin {
             Consumer<String> accounts,
             PeerLinks links,
             PeerTrust trust,
-            long begunNanos) {
+            NodeEnvironment environment) {
         this.broker = broker;
         this.options = options;
         this.name = name;
@@ -85,7 +85,7 @@ final class ClusterPart implements ClusterJoin {
         this.links = links;
         this.trust = trust;
         this.catchUp = options.jetStream().catchUp();
-        this.begunNanos = begunNanos;
+        this.environment = environment;
         this.maxHaAssets = options.jetStream().limits().maxHaAssets();
     }
 
@@ -94,7 +94,6 @@ final class ClusterPart implements ClusterJoin {
      *
      * @param disk JetStream's, as its directory
      * @param accounts hears of accounts in use on other nodes
-     * @param begunNanos the time from which this node has promised nothing to a leader
      */
     static ClusterPart open(
             Broker broker,
@@ -103,7 +102,7 @@ final class ClusterPart implements ClusterJoin {
             Disk disk,
             Path directory,
             Consumer<String> accounts,
-            long begunNanos)
+            NodeEnvironment environment)
             throws Node.FatalException {
         ClusterOptions cluster = options.broker().cluster();
         if (cluster == null || options.jetStream() == null) {
@@ -127,7 +126,7 @@ final class ClusterPart implements ClusterJoin {
         }
         broker.announcePeerLink(reachable(listen.host(), cluster), links.port());
         ServerLog.get().info("Listening for peer connections on " + listen.host() + ":" + links.port());
-        return new ClusterPart(broker, options, name, disk, directory, accounts, links, trust, begunNanos);
+        return new ClusterPart(broker, options, name, disk, directory, accounts, links, trust, environment);
     }
 
     private record Address(String host, int port) {}
@@ -166,8 +165,8 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public RaftEngine raft(Journal journal, Disk disk, Path raftDirectory) {
-        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt)
-                .begunAt(begunNanos)
+        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, this::halt)
+                .begunAt(environment.begunNanos())
                 .withRetention(() -> catchUp.logRetention()));
     }
 
@@ -177,15 +176,13 @@ final class ClusterPart implements ClusterJoin {
     }
 
     /** The store must not be used. Nothing more is written to it. */
-    private static void refuse(String reason) {
-        ServerLog.get().fatal("Can't start JetStream: " + reason);
-        Runtime.getRuntime().halt(1);
+    private void refuse(String reason) {
+        environment.halt().accept("Can't start JetStream: " + reason, 1);
     }
 
     /** Going on would break what was promised. */
-    private static void halt(String reason) {
-        ServerLog.get().fatal("replication cannot go on safely: " + reason);
-        Runtime.getRuntime().halt(HALT_CODE);
+    private void halt(String reason) {
+        environment.halt().accept("replication cannot go on safely: " + reason, HALT_CODE);
     }
 
     @Override
@@ -198,7 +195,7 @@ final class ClusterPart implements ClusterJoin {
                 options.tags(),
                 unique == null ? "" : unique,
                 () -> maxHaAssets,
-                broker.cluster()::expectedJetStreamNodes,
+                environment.expectedNodes(),
                 accounts,
                 ClusterSettings.BALANCE_NANOS,
                 ClusterSettings.MAX_GROUPS_LED,
@@ -215,7 +212,7 @@ final class ClusterPart implements ClusterJoin {
                 disk,
                 directory.resolve("cluster"),
                 identity,
-                ClusterPart::refuse,
+                this::refuse,
                 writer);
         return node;
     }

@@ -13,10 +13,12 @@ import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.memory.HeapTrimmer;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.server.monitor.Source.ClusterFigures;
+import io.penstock.server.warmup.WarmUp;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.EncryptedDisk;
@@ -47,6 +49,9 @@ final class JetStreamPart {
     private final JetStreamMonitor monitor;
     private final ArchivePart archive;
 
+    /** Null unless a warm-up was started. */
+    private volatile WarmUp warmUp;
+
     private JetStreamPart(
             JetStream jetStream,
             JetStreamSettings settings,
@@ -65,10 +70,13 @@ final class JetStreamPart {
      * Opens the store and recovers all streams.
      *
      * @param accounts hears of accounts in use on other nodes of the cluster, or in other regions
-     * @param begunNanos when the process began, or when JetStream last stopped in it
      */
     static JetStreamPart start(
-            Broker broker, ServerIdentity identity, ServerOptions options, Consumer<String> accounts, long begunNanos)
+            Broker broker,
+            ServerIdentity identity,
+            ServerOptions options,
+            Consumer<String> accounts,
+            NodeEnvironment environment)
             throws Node.FatalException {
         ServerLog log = ServerLog.get();
         Instant begun = Instant.now();
@@ -85,7 +93,7 @@ final class JetStreamPart {
         describe(log, plain, keys, archive);
         try {
             Files.createDirectories(plain.storeDirectory());
-            Disk disk = EncryptedDisk.of(new FailStopDisk(plain.disk()), plain.storeDirectory(), keys);
+            Disk disk = EncryptedDisk.of(new FailStopDisk(environment.disk()), plain.storeDirectory(), keys);
             archive.open(disk, plain.storeDirectory());
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
@@ -97,7 +105,7 @@ final class JetStreamPart {
                             options.metering() == null ? "" : options.metering().account())
                     .build();
             ClusterPart cluster = ClusterPart.open(
-                    broker, options, identity.name(), disk, own.storeDirectory(), accounts, begunNanos);
+                    broker, options, identity.name(), disk, own.storeDirectory(), accounts, environment);
             List<AccountListener> listeners = new ArrayList<>();
             InternalClient system = broker.accounts().system().internalClient(ConnectionKind.JETSTREAM);
             RegionSettings regions =
@@ -234,6 +242,7 @@ final class JetStreamPart {
                 .syncIntervalNanos(Math.max(settings.syncInterval().toNanos(), 1))
                 .maxMemory(settings.maxMemory() >= 0 ? settings.maxMemory() : memory.memoryStreams())
                 .maxStorage(settings.maxStorage() >= 0 ? settings.maxStorage() : StoreRoom.share(parent))
+                .lingerNanos(settings.linger().toNanos())
                 .strict(settings.strict())
                 .duplicateWindow(settings.limits().duplicateWindow().toNanos())
                 .maxAckPending(settings.limits().maxAckPending())
@@ -261,6 +270,18 @@ final class JetStreamPart {
                 .withFast(settings.inflightPerStream(), settings.inflightTotal());
     }
 
+    /** Starts the warm-up of a cluster's node, unless it is turned off. */
+    void warmUp(Broker broker, ServerOptions options) {
+        if (cluster != null && options.jetStream().warmUp().isPositive()) {
+            warmUp = new WarmUp(options, new WarmUpTarget(broker, this), ScratchNode::new, HeapTrimmer::trim);
+            warmUp.start();
+        }
+    }
+
+    boolean isWarmingUp() {
+        return warmUp != null && warmUp.pending();
+    }
+
     JetStream running() {
         return jetStream;
     }
@@ -272,6 +293,14 @@ final class JetStreamPart {
 
     void stop() {
         handOver();
+        if (warmUp != null) {
+            warmUp.close();
+        }
+        close();
+    }
+
+    /** Stops without transferring leadership. */
+    void close() {
         detach.run();
         archive.stop();
         jetStream.close();

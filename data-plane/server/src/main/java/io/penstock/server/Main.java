@@ -5,6 +5,7 @@ import io.penstock.server.config.Configuration;
 import io.penstock.server.config.Flags;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigProblem;
+import io.penstock.server.memory.HeapTrimmer;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -54,7 +55,10 @@ public final class Main {
                 case TLS_HELP -> OUT.println(Usage.TLS_TEXT);
                 case SIGNAL -> SignalCommand.send(flags.signal());
                 case CHECK -> check(flags);
-                case SERVE -> Node.run(flags, load(flags));
+                case SERVE -> {
+                    HeapTrimmer.start();
+                    Node.run(flags, load(flags));
+                }
             }
         } catch (ConfigException e) {
             throw new ExitException(1, COMMAND + ": " + e.getMessage());

@@ -22,6 +22,7 @@ import io.penstock.server.monitor.FileFigures;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.server.monitor.Pages;
 import io.penstock.server.monitor.Source;
+import io.penstock.server.warmup.CompilerPriority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -169,13 +170,18 @@ final class Node implements Source {
         if (metering != null) {
             metering.start();
         }
+        if (jetStream != null) {
+            jetStream.warmUp(broker, options);
+        }
         state = State.RUNNING;
         log.info("Server is ready");
         writePortsFile();
+        CompilerPriority.lower();
     }
 
     private void startJetStream(ServerOptions from) throws FatalException {
-        jetStream = JetStreamPart.start(broker, identity, from, this::bringIn, jetStreamOffSince);
+        jetStream = JetStreamPart.start(
+                broker, identity, from, this::bringIn, NodeEnvironment.real(broker, jetStreamOffSince));
         jetStream.storedAccounts().forEach(this::bringIn);
     }
 
@@ -579,6 +585,12 @@ final class Node implements Source {
     @Override
     public Map<String, Long> requests() {
         return monitoring == null ? Map.of() : monitoring.requests();
+    }
+
+    @Override
+    public boolean isWarmingUp() {
+        JetStreamPart part = jetStream;
+        return part != null && part.isWarmingUp();
     }
 
     @Override

@@ -243,6 +243,7 @@ record Reload(List<String> changes, boolean auth) {
         requireSame(
                 "JetStreamReplaceAfter", Durations.format(old.replaceAfter()), Durations.format(next.replaceAfter()));
         requireSame("JetStreamLoops", old.loops(), next.loops());
+        requireSame("JetStreamLinger", Durations.format(old.linger()), Durations.format(next.linger()));
         requireSame("NoJetStreamStrict", !old.strict(), !next.strict());
         requireSame("SyncAlways", old.syncAlways(), next.syncAlways());
         requireSame("SyncInterval", Durations.format(old.syncInterval()), Durations.format(next.syncInterval()));

@@ -31,6 +31,7 @@ class ArchitectureTest {
     /** Top first: a package uses only those after it. */
     private static final List<String> LAYERS = List.of(
             "",
+            ".warmup",
             ".monitor",
             ".metering",
             ".archive",

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How tests run our broker: with several loops on any machine, and with assertions that fail the test. */
+/** How tests run our broker: with several loops on any machine, without the warm-up, and with assertions that fail the test. */
 public final class StrictBroker {
-    private static final String JAVA_OPTIONS = "-ea:io.penstock... -Dpenstock.jetstream.loops=3";
+    private static final String JAVA_OPTIONS =
+            "-ea:io.penstock... -Dpenstock.jetstream.loops=3 -Dpenstock.noWarmUp=true";
     private static final String FAILED_ASSERTION = "java.lang.AssertionError";
     private static final List<String> ERRORS = List.of("[ERR] ", "[FTL] ", "Exception in thread ");
 

@@ -59,7 +59,8 @@ class LauncherTest {
             assertThat(ProcessHandle.of(server.pid())
                             .flatMap(process -> process.info().commandLine())
                             .orElseThrow())
-                    .contains("-XX:+UseG1GC");
+                    .contains("-XX:+UseG1GC", "-XX:+ExplicitGCInvokesConcurrent")
+                    .doesNotContain("io.netty.buffer.check");
             assertThat(server.logText()).doesNotContain("PENSTOCK_JAVA_OPTS");
         }
     }

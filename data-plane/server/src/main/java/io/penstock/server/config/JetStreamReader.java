@@ -1,6 +1,7 @@
 package io.penstock.server.config;
 
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.protocol.Durations;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
 import io.penstock.server.config.value.BlockReader;
@@ -58,6 +59,11 @@ final class JetStreamReader extends BlockReader {
                 draft.uniqueTag = Values.lower(Values.text(value).trim());
             case "replace_after" -> draft.replaceAfter = replaceAfter(key, value);
             case "loops" -> draft.loops = loops(value);
+            case "linger" -> draft.linger = upTo(JetStreamSettings.MAX_LINGER, key, value, "5ms");
+            case "warm_up" ->
+                draft.warmUp = value instanceof ConfigValue.Flag flag && flag.value()
+                        ? JetStreamSettings.DEFAULT_WARM_UP
+                        : upTo(JetStreamSettings.MAX_WARM_UP, key, value, "20s");
             case "max_buffered_size" -> draft.bufferedBytes = size(key, value, draft.bufferedBytes);
             case "max_buffered_msgs" -> draft.bufferedMessages = Values.small(key, value);
             case "log_retention" -> draft.logRetention = notNegative(key, value, draft.logRetention);
@@ -130,6 +136,23 @@ final class JetStreamReader extends BlockReader {
         if (time.toSeconds() < 1) {
             throw new ConfigException(
                     value.position(), "replace_after must be a quoted duration of at least a second, such as \"15m\"");
+        }
+        return time;
+    }
+
+    /** Reads a duration that {@code false} or 0 turns off. Other numbers are refused, because they have no unit. */
+    private Duration upTo(Duration most, String key, ConfigValue value, String example) throws ConfigException {
+        Duration time = switch (value) {
+            case ConfigValue.Flag flag when !flag.value() -> Duration.ZERO;
+            case ConfigValue.Whole whole when whole.value() == 0 -> Duration.ZERO;
+            case ConfigValue.Text _ -> Values.duration(key, value, problems);
+            default -> null;
+        };
+        if (time == null || time.isNegative() || time.compareTo(most) > 0) {
+            throw new ConfigException(
+                    value.position(),
+                    key + " must be false or a quoted duration of at most " + Durations.format(most) + ", such as \""
+                            + example + '"');
         }
         return time;
     }
@@ -242,6 +265,11 @@ final class JetStreamReader extends BlockReader {
         String uniqueTag;
         Duration replaceAfter = JetStreamSettings.DEFAULT_REPLACE_AFTER;
         int loops;
+        Duration linger = Duration.ZERO;
+
+        /** Tests turn the default off with this property, which nodes of older releases ignore. */
+        Duration warmUp = Boolean.getBoolean("penstock.noWarmUp") ? Duration.ZERO : JetStreamSettings.DEFAULT_WARM_UP;
+
         int maxAckPending;
         int maxHaAssets;
         int maxRequestBatch;
@@ -285,6 +313,8 @@ final class JetStreamReader extends BlockReader {
                     uniqueTag,
                     replaceAfter,
                     loops,
+                    linger,
+                    warmUp,
                     new JetStreamSettings.Limits(
                             maxAckPending, maxHaAssets, maxRequestBatch, duplicateWindow, defaultMaxConsumers),
                     new JetStreamSettings.Batches(batchPerStream, batchTotal, batchMessages, batchTimeout),

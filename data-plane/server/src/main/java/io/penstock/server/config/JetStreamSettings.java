@@ -21,6 +21,8 @@ import java.time.Duration;
  * @param uniqueTag or null
  * @param replaceAfter how long a node may be offline before its replicas are rebuilt elsewhere
  * @param loops threads that run streams and consumers; 0 takes their number from the cores
+ * @param linger the least time between two log entries of a group that are not full; zero for none
+ * @param warmUp the longest that a cluster's node warms up before it reports ready; zero for not at all
  * @param encryption of everything in the store
  * @param archive null when the block names none
  */
@@ -36,6 +38,8 @@ public record JetStreamSettings(
         String uniqueTag,
         Duration replaceAfter,
         int loops,
+        Duration linger,
+        Duration warmUp,
         Limits limits,
         Batches batches,
         Queues queues,
@@ -45,6 +49,9 @@ public record JetStreamSettings(
     public static final int DEFAULT_MAX_CONSUMERS = 1_000;
     public static final Duration DEFAULT_REPLACE_AFTER = Duration.ofMinutes(15);
     public static final Duration DEFAULT_SYNC_INTERVAL = Duration.ofMinutes(2);
+    public static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(20);
+    public static final Duration MAX_WARM_UP = Duration.ofMinutes(5);
+    public static final Duration MAX_LINGER = Duration.ofMillis(50);
 
     /**
      * How the store is encrypted.

@@ -125,8 +125,16 @@ public final class ServerLog {
         }
     }
 
-    /** Writes one line whatever the settings say of its level. */
-    public synchronized void write(Level level, String text) {
+    /** Writes one line whatever the settings say of its level. A scratch node's line is only a debug line. */
+    public void write(Level level, String text) {
+        if (!ScratchLines.includes(text)) {
+            append(level, text);
+        } else if (settings.debug()) {
+            append(Level.DEBUG, "warm-up: " + text);
+        }
+    }
+
+    private synchronized void append(Level level, String text) {
         if (syslog != null) {
             syslog.write(level, clock.instant(), text);
             return;

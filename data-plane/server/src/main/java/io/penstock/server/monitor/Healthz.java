@@ -65,6 +65,9 @@ final class Healthz {
         JetStreamSource jetStream = source.jetStream();
         if (jetStream != null && query.flag("joined", "joined")) {
             String reason = jetStream.notJoined();
+            if (reason == null && source.isWarmingUp()) {
+                reason = "this server is warming up";
+            }
             return reason == null ? null : new Failure(UNAVAILABLE, "JETSTREAM", "", "", "", reason);
         }
         String problem = jetStream == null ? "JetStream is not available" : jetStream.problem();

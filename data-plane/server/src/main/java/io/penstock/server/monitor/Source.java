@@ -52,6 +52,10 @@ public interface Source {
     /** Questions so far by path. */
     Map<String, Long> requests();
 
+    default boolean isWarmingUp() {
+        return false;
+    }
+
     /** Whether all listeners are open. */
     boolean isReady();
 }

@@ -43,6 +43,22 @@ class OptionsTest {
     }
 
     @Test
+    void readsLingerAndWarmUpOrNamesTheKey() throws Exception {
+        assertThat(options("jetstream {}").jetStream().linger()).isZero();
+        assertThat(options("jetstream { linger: \"50ms\" }").jetStream().linger())
+                .hasMillis(50);
+        assertThat(options("jetstream { warm_up: true }").jetStream().warmUp()).hasSeconds(20);
+        for (String off : List.of("false", "off", "0", "\"0s\"")) {
+            assertThat(options("jetstream { warm_up: " + off + " }").jetStream().warmUp())
+                    .isZero();
+        }
+        for (String wrong : List.of("5", "true", "\"51ms\"", "\"-1ms\"", "soon")) {
+            assertThatThrownBy(() -> options("jetstream { linger: " + wrong + " }"))
+                    .hasMessageContaining("linger");
+        }
+    }
+
+    @Test
     void readsLimitsAndTiming() throws Exception {
         var broker = options("""
                         max_payload: 2MB, max_pending: 128MB; max_control_line: 8kb

@@ -1,3 +1,5 @@
+package io.penstock.server.warmup;
+
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -6,33 +8,53 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A blocking NATS connection for the training runs. Output is buffered until the next read. */
 final class TrainingClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int BUFFER_BYTES = 32 << 10;
+    private static final String HOST = "127.0.0.1";
+    private static final Pattern NONCE = Pattern.compile("\"nonce\":\"([^\"]+)");
 
     /** The content is the headers and the payload. The reply subject is empty if there is none. */
     record Message(String reply, String content) {}
 
-    private final Socket socket;
-    private final InputStream in;
-    private final OutputStream out;
-    private final String inbox;
+    private final Runnable beforeRead;
+    private final String inbox = "_INBOX.training" + System.nanoTime() + ".";
+    private Socket socket;
+    private InputStream in;
+    private OutputStream out;
     private int requests;
 
-    /** @param login further fields of CONNECT, each with a leading comma */
-    TrainingClient(int port, String login) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    TrainingClient(TrainingEndpoint endpoint) throws IOException {
+        beforeRead = endpoint.beforeRead();
+        use(new Socket(InetAddress.ofLiteral(HOST), endpoint.port()));
+        try {
+            logIn(endpoint);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private void use(Socket next) throws IOException {
+        socket = next;
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
         out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
-        inbox = "_INBOX.training" + System.nanoTime() + ".";
-        readLine();
+    }
+
+    private void logIn(TrainingEndpoint endpoint) throws IOException {
+        Matcher nonce = NONCE.matcher(readLine());
+        if (endpoint.tls() != null) {
+            use(endpoint.tls().createSocket(socket, HOST, endpoint.port(), true));
+        }
         send("CONNECT {\"verbose\":false,\"pedantic\":false,\"tls_required\":false,\"name\":\"training\","
                 + "\"lang\":\"java\",\"version\":\"1\",\"protocol\":1,\"echo\":true,\"headers\":true,"
-                + "\"no_responders\":true" + login + "}");
+                + "\"no_responders\":true" + endpoint.login().apply(nonce.find() ? nonce.group(1) : "") + "}");
         send("SUB " + inbox + "* 0");
         ping();
     }
@@ -75,8 +97,9 @@ final class TrainingClient implements AutoCloseable {
     }
 
     Message next() throws IOException {
+        beforeRead.run();
         while (true) {
-            String[] words = readLine().split(" +");
+            String[] words = readLine().replace("  ", " ").split(" ", -1);
             if (words[0].endsWith("MSG")) {
                 byte[] content = in.readNBytes(Integer.parseInt(words[words.length - 1]) + 2);
                 boolean hasReply = words.length == (words[0].equals("MSG") ? 5 : 6);

@@ -1,9 +1,11 @@
+package io.penstock.server.warmup;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The traffic of a training run. Each round has a little of every common shape. */
-final class TrainingLoad {
+/** The traffic of the warm-up and of the start-up caches' training. Each round has a little of every common shape. */
+public final class TrainingLoad {
     private static final String API = "$JS.API.";
     private static final String SMALL = "x".repeat(128);
     private static final String MEDIUM = "x".repeat(1 << 10);
@@ -20,8 +22,8 @@ final class TrainingLoad {
     }
 
     /** Creates the streams, which may exist already. In a cluster they get different leaders. */
-    static void createStreams(int port, int replicas) throws IOException {
-        try (TrainingClient client = new TrainingClient(port, "")) {
+    public static void createStreams(TrainingEndpoint node, int replicas) throws IOException {
+        try (TrainingClient client = new TrainingClient(node)) {
             client.request(API + "INFO", "");
             for (String name : STREAMS) {
                 createStream(client, name, name + ".>", replicas, "\"discard\":\"old\"");
@@ -45,15 +47,15 @@ final class TrainingLoad {
                 """.formatted(name, subject, replicas, more));
     }
 
-    static void transferLeader(int port) throws IOException {
-        try (TrainingClient client = new TrainingClient(port, "")) {
+    public static void transferLeader(TrainingEndpoint node) throws IOException {
+        try (TrainingClient client = new TrainingClient(node)) {
             client.request(API + "STREAM.LEADER.STEPDOWN." + STREAMS.getFirst(), "");
         }
     }
 
-    static void round(int number, int publisherPort, int subscriberPort) throws IOException {
-        try (TrainingClient publisher = new TrainingClient(publisherPort, "");
-                TrainingClient subscriber = new TrainingClient(subscriberPort, ",\"user\":\"a\",\"pass\":\"a\"")) {
+    public static void round(int number, TrainingEndpoint publishing, TrainingEndpoint subscribing) throws IOException {
+        try (TrainingClient publisher = new TrainingClient(publishing);
+                TrainingClient subscriber = new TrainingClient(subscribing)) {
             TrainingLoad load = new TrainingLoad(publisher, subscriber);
             subscriber.send("SUB core.* 1\r\nSUB work.> workers 2");
             for (String stream : STREAMS) {
@@ -104,7 +106,8 @@ final class TrainingLoad {
                  "config":{"name":"%s","deliver_policy":"new","replay_policy":"instant",%s}}\
                 """.formatted(name, consumer, kind));
         if (pull) {
-            subscriber.publish(API + "CONSUMER.MSG.NEXT." + path, delivery, "", "{\"batch\":500,\"expires\":60000000000}");
+            subscriber.publish(
+                    API + "CONSUMER.MSG.NEXT." + path, delivery, "", "{\"batch\":500,\"expires\":60000000000}");
             subscriber.ping();
         }
         for (int i = 0; i < 40; i++) {

@@ -1,0 +1,2 @@
+/** Runs a node's hot paths on scratch data, so that they are compiled before the first client comes. */
+package io.penstock.server.warmup;
