@@ -4,6 +4,7 @@ import io.penstock.benchmarks.latency.KafkaTarget;
 import io.penstock.benchmarks.latency.NatsTarget;
 import io.penstock.benchmarks.latency.OpenLoop;
 import io.penstock.benchmarks.latency.Phase;
+import io.penstock.benchmarks.latency.RestartTarget;
 import io.penstock.benchmarks.latency.Results;
 import io.penstock.benchmarks.latency.Target;
 import java.io.IOException;
@@ -75,6 +76,13 @@ final class LatencyCommand implements Callable<Integer> {
             description = "Warm rates, in this order.")
     private List<Integer> rates;
 
+    @Option(
+            names = "--restart",
+            defaultValue = "0",
+            description =
+                    "Seconds at the cold rate in which three more nodes are restarted in turn; try 30. Not for Kafka.")
+    private int restartSeconds;
+
     @Option(names = "--per-second", description = "Prints a line for each second after a phase.")
     private boolean perSecond;
 
@@ -88,6 +96,9 @@ final class LatencyCommand implements Callable<Integer> {
 
     @Option(names = "--fsync", description = "The reference syncs every write to disk too.")
     private boolean fsync;
+
+    @Option(names = "--linger", defaultValue = "0", description = "Our jetstream.linger, in milliseconds.")
+    private int ourLingerMillis;
 
     @Option(names = "--kafka", paramLabel = "DIR", description = "Kafka's jars, which must be on the class path too.")
     private Path kafka;
@@ -136,8 +147,9 @@ final class LatencyCommand implements Callable<Integer> {
     }
 
     private List<Phase> phases() {
-        List<Phase> phases = new ArrayList<>(List.of(new Phase(true, coldRate, coldSeconds)));
-        rates.forEach(rate -> phases.add(new Phase(false, rate, warmSeconds)));
+        List<Phase> phases = new ArrayList<>(List.of(new Phase(Phase.Kind.COLD, coldRate, coldSeconds)));
+        rates.forEach(rate -> phases.add(new Phase(Phase.Kind.WARM, rate, warmSeconds)));
+        phases.add(new Phase(Phase.Kind.RESTART, coldRate, restartSeconds));
         phases.removeIf(phase -> phase.seconds() == 0);
         if (phases.isEmpty()
                 || phases.stream()
@@ -145,8 +157,8 @@ final class LatencyCommand implements Callable<Integer> {
                                 p.rate() < 1 || p.rate() > MAX_RATE || p.seconds() < 0 || p.seconds() > MAX_SECONDS)) {
             throw new ParameterException(
                     command.commandLine(),
-                    "rates must be from 1 to " + MAX_RATE + "; --cold and --warm from 0 to " + MAX_SECONDS
-                            + ", and not both 0");
+                    "rates must be from 1 to " + MAX_RATE + "; --cold, --warm and --restart from 0 to " + MAX_SECONDS
+                            + ", and not all 0");
         }
         return phases;
     }
@@ -156,21 +168,44 @@ final class LatencyCommand implements Callable<Integer> {
         OpenLoop loop = new OpenLoop();
         try (Target target = start(side, 1, loop)) {
             for (int i = 0; i < seconds; i++) {
-                loop.run(target, new Phase(false, 20_000, 1));
+                loop.run(target, new Phase(Phase.Kind.WARM, 20_000, 1));
             }
         }
     }
 
     private void measure(Broker side, List<Phase> phases) throws InterruptedException {
-        OpenLoop loop = new OpenLoop();
+        List<Phase> steady = phases.stream()
+                .filter(phase -> phase.kind() != Phase.Kind.RESTART)
+                .toList();
         System.gc();
-        try (Target target = start(side, 3, loop)) {
-            for (Phase phase : phases) {
-                results.add(phase, side.label, loop.run(target, phase), perSecond);
+        try {
+            if (!steady.isEmpty()) {
+                OpenLoop loop = new OpenLoop();
+                try (Target target = start(side, 3, loop)) {
+                    for (Phase phase : steady) {
+                        results.add(phase, side.label, loop.run(target, phase), perSecond);
+                    }
+                }
+            }
+            if (restartSeconds > 0 && side != Broker.KAFKA) {
+                Phase phase = phases.getLast();
+                results.add(
+                        phase, side.label, RestartTarget.measure(executable(side), jetStream(side), phase), perSecond);
             }
         } catch (IOException e) {
             results.fail(side.label, e.toString());
         }
+    }
+
+    private Path executable(Broker side) {
+        return servers.executable(side == Broker.OURS ? Side.OURS : Side.REFERENCE);
+    }
+
+    private String jetStream(Broker side) {
+        if (side == Broker.OURS) {
+            return ourLingerMillis == 0 ? "" : "linger: \"" + ourLingerMillis + "ms\"";
+        }
+        return fsync ? "sync_interval: always" : "";
     }
 
     private Target start(Broker side, int size, OpenLoop loop) throws IOException, InterruptedException {
@@ -178,9 +213,9 @@ final class LatencyCommand implements Callable<Integer> {
             return KafkaTarget.start(kafka, size, lingerMillis, loop);
         }
         return NatsTarget.start(
-                servers.executable(side == Broker.OURS ? Side.OURS : Side.REFERENCE),
+                executable(side),
                 size,
-                fsync && size > 1 ? "sync_interval: always" : "",
+                size > 1 ? jetStream(side) : "",
                 new NatsTarget.Clients(viaFollower, !noAcks),
                 loop);
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "pubsub-128, pubsub-1k, pubsub-16k, request-reply, tls (1 KiB pub/sub): core traffic.",
-            "stream-16k, kv-put: one node, neither side with fsync.",
+            "stream-16k, kv-put: one node, neither side with fsync. stream-16k-fsync: both with it.",
             "first-seconds: one synchronous publisher on a fresh node, both sides with fsync: the first 10,000 and after 40,000.",
             "object: 100 MB into three fresh nodes, both sides with fsync; a message is a chunk of 128 KiB.",
             "loops: our server with two loops against one, on eight streams."
@@ -71,7 +71,9 @@ final class ShapesCommand implements Callable<Integer> {
                                 "pubsub-16k", name -> warm(name, "", server -> pubSub(server, "", 16 << 10, 100_000))),
                         new Shape("request-reply", name -> warm(name, "", this::requestReply)),
                         new Shape("tls", this::tls),
-                        new Shape("stream-16k", name -> warm(name, NO_FSYNC, this::largePublishes)),
+                        new Shape("stream-16k", name -> warm(name, NO_FSYNC, server -> largePublishes(server, 30_000))),
+                        new Shape(
+                                "stream-16k-fsync", name -> warm(name, FSYNC, server -> largePublishes(server, 5_000))),
                         new Shape(
                                 "kv-put",
                                 name -> warm(name, NO_FSYNC, server -> cli(server, "kv put --size 128", 20_000))),
@@ -132,9 +134,9 @@ final class ShapesCommand implements Callable<Integer> {
         return new Round(figures.rate(), (double) (server.cpuNanos() - cpu) / messages, figures.p50Micros());
     }
 
-    private Round largePublishes(ServerProcess server) throws IOException, InterruptedException {
+    private Round largePublishes(ServerProcess server, int messages) throws IOException, InterruptedException {
         NatsBench.createStream(servers.cli(), server.url());
-        return cli(server, "js pub async bench.js --purge --batch 500 --size 16384", 30_000);
+        return cli(server, "js pub async bench.js --purge --batch 500 --size 16384", messages);
     }
 
     private Round requestReply(ServerProcess server) throws IOException, InterruptedException {

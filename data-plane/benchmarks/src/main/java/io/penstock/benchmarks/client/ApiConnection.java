@@ -191,6 +191,10 @@ public final class ApiConnection implements AutoCloseable {
         return pong;
     }
 
+    public boolean isLost() {
+        return lost;
+    }
+
     /** The first -ERR line of the server; empty while there is none. */
     public String error() {
         return error;

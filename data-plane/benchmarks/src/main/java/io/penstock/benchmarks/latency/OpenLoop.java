@@ -43,7 +43,7 @@ public final class OpenLoop implements Target.Events {
             LockSupport.parkNanos(2_000_000);
         }
         Histogram latencies = tally.finish(System.nanoTime() - begin);
-        String faults = tally.faults();
+        String faults = phase.kind() == Phase.Kind.RESTART && tally.complete() ? "" : tally.faults();
         return new Result(latencies, tally.bySecond(), Usage.of(target.pids()).since(before), faults);
     }
 

@@ -3,9 +3,16 @@ package io.penstock.benchmarks.latency;
 import java.util.Locale;
 
 /** A period at a constant rate, in messages a second. */
-public record Phase(boolean cold, int rate, int seconds) {
+public record Phase(Kind kind, int rate, int seconds) {
+    /** The state of the nodes. */
+    public enum Kind {
+        COLD,
+        WARM,
+        RESTART
+    }
+
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%s %,d/s", cold ? "cold" : "warm", rate);
+        return String.format(Locale.ROOT, "%s %,d/s", kind.name().toLowerCase(Locale.ROOT), rate);
     }
 }

@@ -24,7 +24,7 @@ public final class Results {
         }
         Usage usage = result.usage();
         System.err.printf(
-                "%-13s %-11s %s; nodes %.2f cores; client %.2f cores, GC %d ms%n",
+                "%-15s %-11s %s; nodes %.2f cores; client %.2f cores, GC %d ms%n",
                 phase,
                 side,
                 percentiles(result.latencies()),
@@ -54,6 +54,7 @@ public final class Results {
     public void print() {
         table(
                 "Publish to delivery in ms: median (range) of the rounds.",
+                true,
                 List.of("p50", "p90", "p99", "p99.9", "max"),
                 List.of(
                         r -> r.millisAt(50),
@@ -63,6 +64,7 @@ public final class Results {
                         r -> r.millisAt(100)));
         table(
                 "The three nodes together, and the client.",
+                false,
                 List.of("cores", "resident MiB", "write_bytes MiB/s", "client cores"),
                 List.of(
                         r -> r.usage().cores(),
@@ -71,14 +73,16 @@ public final class Results {
                         r -> r.usage().clientCores()));
         System.out.printf(
                 "%n%s%n",
-                faultless() ? "Every message was acknowledged and delivered once." : String.join("\n", faults));
+                faultless()
+                        ? "Every message was acknowledged and delivered; only restarts may repeat a delivery."
+                        : String.join("\n", faults));
     }
 
     /** An SVG of the warm phases. */
     public String chart() {
         List<Chart.Point> points = new ArrayList<>();
         phases.forEach((phase, sides) -> sides.forEach((side, rounds) -> {
-            if (!phase.cold()) {
+            if (phase.kind() == Phase.Kind.WARM) {
                 points.add(new Chart.Point(
                         side,
                         phase.rate(),
@@ -90,10 +94,12 @@ public final class Results {
         return Chart.of(points);
     }
 
-    private void table(String title, List<String> heads, List<ToDoubleFunction<Result>> figures) {
+    private void table(String title, boolean withRestarts, List<String> heads, List<ToDoubleFunction<Result>> figures) {
         System.out.printf("%n%s%n", title);
         row("phase", "side", "rounds", heads);
-        phases.forEach((phase, sides) -> sides.forEach((side, rounds) -> row(
+        var shown = new LinkedHashMap<>(phases);
+        shown.keySet().removeIf(phase -> !withRestarts && phase.kind() == Phase.Kind.RESTART);
+        shown.forEach((phase, sides) -> sides.forEach((side, rounds) -> row(
                 phase.toString(),
                 side,
                 Integer.toString(rounds.size()),
@@ -101,7 +107,7 @@ public final class Results {
     }
 
     private static void row(String phase, String side, String rounds, List<?> cells) {
-        System.out.printf("%-13s %-11s %6s", phase, side, rounds);
+        System.out.printf("%-15s %-11s %6s", phase, side, rounds);
         cells.forEach(cell -> System.out.printf(" %20s", cell));
         System.out.println();
     }

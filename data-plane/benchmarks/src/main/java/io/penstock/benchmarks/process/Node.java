@@ -113,7 +113,7 @@ public final class Node {
 
     /** Whether it says that it is ready: it listens, and everything it has is up to date. */
     public boolean healthy() throws IOException {
-        return healthy("");
+        return healthy("") && healthy("?joined=1");
     }
 
     public boolean healthy(String query) throws IOException {
