@@ -55,7 +55,9 @@ public enum ClusterFeature {
     /** The stream of MQTT's dead letters, and the count of those that did not fit. */
     MQTT_DEAD_LETTERS(10),
     /** The record that gives stored messages their TTLs. */
-    STORED_TTLS(10);
+    STORED_TTLS(10),
+    /** Held messages, nak delays and the managed fields of consumers. */
+    WORKER_SETTINGS(10);
 
     private final int version;
 
