@@ -97,6 +97,12 @@ public interface Account {
 
     TrafficStats traffic();
 
+    /** Publishes of this node's NATS clients that reached no subscriber and no stream. */
+    long unroutedMessages();
+
+    /** Deliveries to this node's clients that were not held, for lack of memory. */
+    long unheldMessages();
+
     /** Its shares in the memory budgets of this node. */
     AccountMemory memory();
 

@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** One tenant's interest graph, connections and limits. */
 public final class LocalAccount implements RoutingAccount {
@@ -394,6 +395,24 @@ public final class LocalAccount implements RoutingAccount {
         TrafficStats sum = new TrafficStats(0, 0, 0, 0, slowConsumers.sum());
         for (AccountLane lane : graph.laneStates()) {
             sum = sum.plus(new TrafficStats(lane.inMessages, lane.inBytes, lane.outMessages, lane.outBytes, 0));
+        }
+        return sum;
+    }
+
+    @Override
+    public long unroutedMessages() {
+        return countOfLanes(lane -> lane.unrouted);
+    }
+
+    @Override
+    public long unheldMessages() {
+        return countOfLanes(lane -> lane.unheld);
+    }
+
+    private long countOfLanes(ToLongFunction<AccountLane> counter) {
+        long sum = 0;
+        for (AccountLane lane : graph.laneStates()) {
+            sum += counter.applyAsLong(lane);
         }
         return sum;
     }

@@ -3,8 +3,11 @@ package io.penstock.broker.client;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
+import io.penstock.broker.hold.WorkerHolds;
+import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.RoutingAccount;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.trace.ProtocolTrace;
 import io.penstock.broker.transport.ErrorText;
@@ -17,6 +20,8 @@ import io.penstock.broker.transport.Slice;
 public final class ClientConnection extends UserConnection {
     public final ClientSession session;
 
+    final WorkerHolds workerHolds;
+
     /** Written by the loop before the connection is in any graph; read by all lanes. */
     boolean echo = true;
 
@@ -28,6 +33,7 @@ public final class ClientConnection extends UserConnection {
 
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
+        this.workerHolds = new WorkerHolds(lane.loop);
         this.session = new ClientSession(this);
         applyTrace();
     }
@@ -61,6 +67,15 @@ public final class ClientConnection extends UserConnection {
         ProtocolTrace tracing = trace;
         if (tracing != null) {
             tracing.delivered(message, headers, subscription.sid(), subject);
+        }
+    }
+
+    @Override
+    public void hold(Lane from, RoutingAccount account, HoldMark mark) {
+        // The node must not send acks that the client itself may not send.
+        boolean mayAck = tracksReplies || permissions().canPublish(mark.ackSubject());
+        if (mayAck && !workerHolds.add(account, mark)) {
+            account.graph().lane(from).unheld++;
         }
     }
 
@@ -99,6 +114,7 @@ public final class ClientConnection extends UserConnection {
     @Override
     protected void stopping(ClosedReason reason) {
         session.parser().stop();
+        workerHolds.close(reason);
     }
 
     @Override

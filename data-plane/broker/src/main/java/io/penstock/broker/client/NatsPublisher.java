@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 final class NatsPublisher implements Consumer<byte[]> {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] API = "$JS.API.".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
     private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
 
     private final ClientConnection connection;
@@ -67,7 +68,13 @@ final class NatsPublisher implements Consumer<byte[]> {
             connection.send(OK);
         }
 
+        if (connection.workerHolds.held() > 0 && message.subjectSlice().startsWith(ACK)) {
+            connection.workerHolds.answered(message.subject(), message.payload());
+        }
         int receivers = publisher.route(message);
+        if (receivers == 0) {
+            publisher.countUnrouted(message.subjectSlice());
+        }
         if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
             tellNoResponders(message);
         }

@@ -129,6 +129,13 @@ public final class Publisher {
         return router.route(message);
     }
 
+    /** Counts a message that reached nobody, unless it is an API call or a late reply. */
+    void countUnrouted(Slice subject) {
+        if (!management && !subject.isEmpty() && subject.at(0) != '$' && subject.at(0) != '_') {
+            counters.unrouted++;
+        }
+    }
+
     public void end(Envelope message) {
         router.end(message);
     }

@@ -215,6 +215,8 @@ final class OpenConnections {
                 .put("in_bytes", metered.inBytes())
                 .put("out_messages", metered.outMessages())
                 .put("out_bytes", metered.outBytes())
+                .put("unrouted_messages", account.unroutedMessages())
+                .put("unheld_messages", account.unheldMessages())
                 .put("slow_consumers", account.traffic().slowConsumers());
     }
 }

@@ -32,6 +32,12 @@ public final class AccountLane {
     public long routeOutMessages;
     public long routeOutBytes;
 
+    /** Publishes that reached no subscriber and no stream. */
+    public long unrouted;
+
+    /** Deliveries that were not held, for lack of memory. */
+    public long unheld;
+
     long lookups;
     long misses;
     long fanoutMax;

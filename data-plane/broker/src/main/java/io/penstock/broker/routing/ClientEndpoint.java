@@ -1,6 +1,7 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.Connection;
+import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
@@ -23,6 +24,9 @@ public interface ClientEndpoint extends Connection {
      * @param subject the subject that the client is shown
      */
     void deliver(Lane from, Envelope message, SubscriptionTarget.Client subscription, Slice subject);
+
+    /** Holds the message that is delivered next, if this kind of client can acknowledge it. */
+    default void hold(Lane from, RoutingAccount account, HoldMark mark) {}
 
     /** A subscription of this client has left its graph; from any thread. */
     void forget(SubscriptionEntry subscription);

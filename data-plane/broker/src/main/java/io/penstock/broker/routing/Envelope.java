@@ -71,6 +71,9 @@ public final class Envelope implements RoutedMessage {
     /** The receivers that have called {@link #isFirstFor}; null for none. */
     private Set<Connection> served;
 
+    /** Null unless the message is to be held for its worker. A copy does not inherit it. */
+    private HeldDelivery held;
+
     Envelope(Router router) {
         this.router = router;
     }
@@ -132,6 +135,22 @@ public final class Envelope implements RoutedMessage {
         }
     }
 
+    void takeHoldMark() {
+        if (!reply.isEmpty() && headersLength() > 0) {
+            held = HeldDelivery.take(this);
+        }
+    }
+
+    void showHoldMark(boolean visible) {
+        if (held != null) {
+            held.show(content, visible);
+        }
+    }
+
+    HeldDelivery held() {
+        return held;
+    }
+
     boolean hidesStreamReply() {
         return hiddenReplyLength > 0;
     }
@@ -179,6 +198,7 @@ public final class Envelope implements RoutedMessage {
     void release() {
         content.release();
         served = null;
+        held = null;
         subjectText = null;
         if (trace != null) {
             MessageTrace ended = started;

@@ -71,7 +71,12 @@ public final class Router {
             return 0;
         }
         lane.spend(1);
-        return deliverAll(message, message.account().graph().plan(lane, message));
+        message.takeHoldMark();
+        int receivers = deliverAll(message, message.account().graph().plan(lane, message));
+        if (receivers == 0 && message.held() != null) {
+            message.held().returnIfLost(message);
+        }
+        return receivers;
     }
 
     private int deliverAll(Envelope message, DeliveryPlan plan) {
@@ -119,7 +124,9 @@ public final class Router {
             return 0;
         }
         message.showStreamReply();
+        message.showHoldMark(true);
         int reached = relay.passOn(message, plan, group);
+        message.showHoldMark(false);
         message.hideStreamReply();
         return reached;
     }
@@ -156,6 +163,7 @@ public final class Router {
             return 0;
         }
         message.showStreamReply();
+        message.showHoldMark(true);
         // Everybody here has it already. Headers of the server's own messages may be a client's, as in a republish.
         if (!message.isRemote()
                 && (message.connection() != null || message.headersLength() > 0)
@@ -256,12 +264,19 @@ public final class Router {
             countWithheld();
             return 0;
         }
+        boolean held = message.held() != null && HeldDelivery.isWorker(sub, target);
         if (!receiver.takesMore(lane, message.publisherSocket())) {
+            if (held) {
+                message.held().missedWorker();
+            }
             return 0;
         }
         Claim claim = sub.claim(receiver.livesOn(lane));
         if (claim == Claim.REFUSED) {
             return 0;
+        }
+        if (held) {
+            receiver.hold(lane, message.account(), message.held().mark());
         }
         receiver.deliver(lane, message, target, shown);
         if (claim == Claim.LAST) {

@@ -1,0 +1,146 @@
+package io.penstock.broker.node;
+
+import static io.penstock.broker.testing.TestingSide.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.Account;
+import io.penstock.broker.Broker;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.UserLimits;
+import io.penstock.broker.internal.HoldMark;
+import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.permission.SubjectPermission;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** The side of a worker's node. The test plays the consumer's leader. */
+class WorkerHoldsTest {
+    private static final long HOUR = 3_600_000_000_000L;
+    private static final int BUDGET = 8 << 20;
+    private static final String OWN = "NATS/1.0\r\nA: b\r\n\r\n";
+
+    private static TestingHub hub(int nodes) throws Exception {
+        return new TestingHub(nodes, options -> options.maxSubscriptionMemory(BUDGET));
+    }
+
+    private static String ack(int sequence) {
+        return "$JS.ACK.S.c.1." + sequence + ".1.1800000000000000000.0";
+    }
+
+    private static String marked(int sequence, String headers) {
+        return new String(new HoldMark(ack(sequence), HOUR, HOUR).addTo(headers.getBytes(ISO_8859_1)), ISO_8859_1);
+    }
+
+    private static void deliver(Account account, int sequence, String headers) {
+        account.internalClient(ConnectionKind.JETSTREAM)
+                .deliver("in", "job", ack(sequence), headers.getBytes(ISO_8859_1), new byte[] {'!'});
+    }
+
+    private static long charged(Account account) {
+        return account.memory().subscriptions().held();
+    }
+
+    @Test
+    void returnsTheUnansweredMessagesOfAWorkerInAnotherRegion() throws Exception {
+        try (TestingRegions regions = new TestingRegions(UnaryOperator.identity())) {
+            Broker east = regions.add("east");
+            Broker west = regions.add("west", east);
+            regions.awaitAll();
+            RawClient leader = regions.client(east, "a", "$JS.ACK.>");
+            RawClient worker = regions.client(west, "a", "in");
+            deliver(east.accounts().find("A"), 1, marked(1, ""));
+            deliver(east.accounts().find("A"), 2, marked(2, OWN));
+            assertThat(worker.until("!\r\n")).isEqualTo("MSG job 0 " + ack(1) + " 1\r\n");
+            assertThat(worker.until("!\r\n")).isEqualTo("HMSG job 0 " + ack(2) + " 18 19\r\n" + OWN);
+            worker.publish(ack(1), "+ACK");
+            leader.until("+ACK\r\n");
+            worker.close();
+            assertThat(leader.until("-NAK")).startsWith("MSG " + ack(2));
+        }
+    }
+
+    @Test
+    void holdsNothingForObserversLeavesOtherAccountsOrUsersWhoMayNotAck() throws Exception {
+        try (TestingHub hub = hub(1)) {
+            SubjectPermission noAcks = new SubjectPermission(List.of(), List.of("$JS.ACK.>"));
+            hub.users.add("reader", "A", new Permissions(noAcks, SubjectPermission.ALL, null), UserLimits.UNLIMITED);
+            Account a = hub.account(0, "A");
+            Account b = hub.account(0, "B");
+            var _ = a.subscribe("in", null, message -> message.relay(b, "in", message.reply()));
+            List<RawClient> receivers = List.of(
+                    hub.client(0, "a", ">"),
+                    hub.client(0, "reader", "in"),
+                    hub.client(0, "b", "in"),
+                    hub.leaf(0, "a", "edge", "E", "in"));
+            long before = charged(a) + charged(b);
+            deliver(a, 1, marked(1, OWN));
+            for (RawClient receiver : receivers) {
+                assertThat(receiver.until("!\r\n")).endsWith(" 18 19\r\n" + OWN);
+            }
+            assertThat(charged(a) + charged(b)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void ignoresTheMarksOfPublishersAndLeafNodes() throws Exception {
+        try (TestingHub hub = hub(2)) {
+            RawClient leaf = hub.leaf(0, "a", "edge", "E");
+            RawClient worker = hub.client(1, "a", "in");
+            await("the worker's interest", () -> hub.account(0, "A").hasInterest("in"));
+            leaf.send("LMSG in 1\r\n!\r\n");
+            worker.until("!\r\n");
+            long before = charged(hub.account(1, "A"));
+            deliver(hub.account(0, "A"), 1, marked(2, OWN));
+            assertThat(worker.until("!\r\n")).endsWith(marked(2, OWN));
+            String twice = marked(1, marked(1, OWN));
+            leaf.send("HMSG in %s %d %d\r\n%s!\r\n".formatted(ack(1), twice.length(), twice.length() + 1, twice));
+            assertThat(worker.until("!\r\n")).doesNotContain("Hold");
+            assertThat(charged(hub.account(1, "A"))).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aMillionDeliveriesStayWithinHalfOfTheBudget() throws Exception {
+        try (TestingHub hub = hub(1)) {
+            Account a = hub.account(0, "A");
+            AtomicLong returned = new AtomicLong();
+            var _ = a.subscribe("$JS.ACK.>", null, _ -> {
+                returned.incrementAndGet();
+                return 1;
+            });
+            long before = charged(a);
+            RawClient worker = hub.client(0, "a", "in");
+            for (int sequence = 1; sequence <= 1_000_000; sequence++) {
+                deliver(a, sequence, marked(sequence, ""));
+                if (sequence % 10_000 == 0) {
+                    worker.bytes(10_000 * ack(0).length());
+                }
+            }
+            assertThat(charged(a)).isBetween(BUDGET / 3L, BUDGET / 2L + 1024);
+            try (RawClient another = hub.client(0, "a", "x")) {
+                assertThat(another.exchange("SUB y 7\r\n")).isEmpty();
+            }
+            worker.close();
+            await(
+                    "the return of all held messages",
+                    () -> returned.get() + a.unheldMessages() == 1_000_000 && charged(a) == before);
+        }
+    }
+
+    @Test
+    void countsPublishesThatReachNobody() throws Exception {
+        try (TestingHub hub = hub(1)) {
+            hub.client(0, "a", "heard");
+            RawClient publisher = hub.client(0, "a");
+            for (String subject : List.of("heard", "lost", "lost", "_INBOX.late", "$JS.API.INFO")) {
+                publisher.publish(subject, "");
+            }
+            publisher.exchange("");
+            assertThat(hub.account(0, "A").unroutedMessages()).isEqualTo(2);
+            assertThat(hub.account(0, "B").unroutedMessages()).isZero();
+        }
+    }
+}
