@@ -63,6 +63,7 @@ public record JetStreamStats(
      */
     public record Activity(
             long discarded,
+            long expiredUnread,
             long refusedWithoutReply,
             SchemaStatus schemas,
             List<SourceStatus> sources,

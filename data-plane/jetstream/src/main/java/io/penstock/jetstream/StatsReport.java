@@ -161,6 +161,7 @@ final class StatsReport {
             JetStreamStats.Activity activity = detail == Detail.STREAMS
                     ? new JetStreamStats.Activity(
                             stream.discardedMessages(),
+                            stream.ledConsumers().expiredUnread(),
                             stream.refusedWithoutReply(),
                             stream.schemaGate() == null
                                     ? null

@@ -30,10 +30,18 @@ class ConsumerUpgradeTest {
     @Test
     void refusesNewFeaturesByName() {
         Map.of(
-                        "\"ack_policy\":\"flow_control\",\"deliver_subject\":\"to\"", "ack policy flow_control",
-                        "\"priority_policy\":\"overflow\",\"priority_groups\":[\"g\"]", "priority groups",
+                        "\"ack_policy\":\"flow_control\",\"deliver_subject\":\"to\"",
+                        "ack policy flow_control",
+                        "\"priority_policy\":\"overflow\",\"priority_groups\":[\"g\"]",
+                        "priority groups",
                         "\"ack_policy\":\"explicit\",\"metadata\":{\"penstock.key_token\":\"2\"}",
-                                "consumer metadata penstock.*")
+                        "consumer metadata penstock.*",
+                        "\"ack_policy\":\"explicit\",\"metadata\":{\"penstock.hold\":\"1m\"}",
+                        "consumer metadata penstock.hold",
+                        "\"ack_policy\":\"explicit\",\"metadata\":{\"penstock.nak_delay\":\"1s\"}",
+                        "consumer metadata penstock.nak_delay",
+                        "\"ack_policy\":\"explicit\",\"metadata\":{\"penstock.managed_fields\":\"\"}",
+                        "consumer metadata penstock.managed_fields")
                 .forEach((config, name) -> assertThat(nodes.createConsumer("S", "c", config)
                                 .at("/error/description")
                                 .asText())

@@ -423,6 +423,22 @@ public final class ConsumerConfigRules {
         }
     }
 
+    /**
+     * Refuses to add or change a key that an older node would ignore.
+     *
+     * @param stored the consumer's present configuration, or null
+     */
+    public static void checkWorkerSettings(ConsumerConfig config, ConsumerConfig stored, boolean supported) {
+        for (String key : ConsumerFeatures.WORKER_KEYS) {
+            String value = config.metadata().get(key);
+            if (!supported
+                    && value != null
+                    && (stored == null || !value.equals(stored.metadata().get(key)))) {
+                throw ConsumerFeatures.invalid(key + " can be used once all nodes of the cluster run this release");
+            }
+        }
+    }
+
     private static String newFeature(ConsumerConfig c) {
         if (c.ackPolicy() == AckPolicy.FLOW_CONTROL) {
             return "ack policy flow_control";

@@ -141,8 +141,14 @@ public final class ConsumerLeader {
         chargeMemory();
     }
 
-    /** Sets the timers from the state and the configuration. None runs while the account is suspended. */
+    /** Goes on after a time in which the consumer took no acks. */
     void resume() {
+        acks.beginListening();
+        restartTimers();
+    }
+
+    /** Sets the timers from the state and the configuration. None runs while the account is suspended. */
+    private void restartTimers() {
         stopTimers();
         if (started && !context.account().suspended()) {
             acks.deadlines().start();
@@ -187,7 +193,7 @@ public final class ConsumerLeader {
             acks.filterChanged();
         }
         delivery.reconfigured(before);
-        resume();
+        restartTimers();
     }
 
     /** The consumer was set back. */

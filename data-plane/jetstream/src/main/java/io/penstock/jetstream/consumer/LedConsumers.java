@@ -45,6 +45,9 @@ public final class LedConsumers implements StreamEvents {
 
     private static final int VISITED_PER_SLICE = 128;
 
+    /** Bounds the work for one expired message. */
+    private static final int CHECKED_PER_EXPIRY = 128;
+
     private final ConsumerContext context;
     private final StreamMachine machine;
     private final ActiveConsumers active = new ActiveConsumers();
@@ -54,6 +57,7 @@ public final class LedConsumers implements StreamEvents {
     private final ConsumerCounts counts;
 
     private boolean serving;
+    private long expiredUnread;
 
     /** Counts the passes over all consumers; a pass ends when a later one has begun. */
     private int passes;
@@ -241,6 +245,36 @@ public final class LedConsumers implements StreamEvents {
     @Override
     public void removed(long sequence, String subject) {
         active.removed(sequence, subject);
+    }
+
+    @Override
+    public void expiring(long sequence, String subject) {
+        if (subject == null || machine.consumerTable().size() == 0) {
+            return;
+        }
+        int[] left = {CHECKED_PER_EXPIRY};
+        machine.consumerTable().byFilter().anyMatching(subject, consumer -> {
+            boolean unread = awaits(consumer, sequence);
+            expiredUnread += unread ? 1 : 0;
+            return unread || --left[0] == 0;
+        });
+    }
+
+    /** Whether a durable consumer has yet to receive or acknowledge a message that its filter matches. */
+    private boolean awaits(ConsumerState committed, long sequence) {
+        if (committed.config().durableName().isEmpty() || machine.isStarting(committed.name())) {
+            return false;
+        }
+        ConsumerLeader leader = active.get(committed.name());
+        ConsumerState state = leader == null ? committed : leader.live();
+        return sequence > state.deliveredStream()
+                ? state.needs(sequence)
+                : state.pending().contains(sequence);
+    }
+
+    /** Messages that {@code max_age} removed under this leader before a durable consumer was done with them. */
+    public long expiredUnread() {
+        return expiredUnread;
     }
 
     @Override

@@ -16,7 +16,11 @@ public final class MessageExpiry {
     private static final int PER_TICK = 10_000;
 
     /** @param loaded null in a stream with archived messages, where only the local indexes are read */
-    private record Candidate(long sequence, long timestampNanos, StoredMessage loaded) {}
+    private record Candidate(long sequence, long timestampNanos, StoredMessage loaded) {
+        String subject(StreamStore store) {
+            return loaded == null ? store.subjectOf(sequence) : loaded.subject();
+        }
+    }
 
     private MessageExpiry() {}
 
@@ -131,20 +135,21 @@ public final class MessageExpiry {
             if (message == null || message.timestampNanos() > horizon) {
                 return;
             }
-            end(stream, message, now, legacy);
+            String subject = message.subject(stream.store());
+            stream.events().expiring(message.sequence, subject);
+            end(stream, message, subject, now, legacy);
         }
     }
 
     private static void end(StreamMessages stream, long sequence, long now, boolean legacy) {
         Candidate message = read(stream.store(), sequence);
         if (message != null) {
-            end(stream, message, now, legacy);
+            end(stream, message, message.subject(stream.store()), now, legacy);
         }
     }
 
-    private static void end(StreamMessages stream, Candidate message, long now, boolean legacy) {
+    private static void end(StreamMessages stream, Candidate message, String subject, long now, boolean legacy) {
         StreamStore store = stream.store();
-        String subject = message.loaded == null ? store.subjectOf(message.sequence) : message.loaded.subject();
         long markerTtl = stream.config().subjectDeleteMarkerTtl();
         boolean leavesMarker = markerTtl > 0 && !isMarker(store, message, legacy);
         stream.remove(message.sequence, subject, false);

@@ -434,6 +434,11 @@ public final class StreamLeader implements StreamEvents {
     }
 
     @Override
+    public void expiring(long sequence, String subject) {
+        consumers.expiring(sequence, subject);
+    }
+
+    @Override
     public void archiveChanged() {
         changed();
     }

@@ -148,6 +148,16 @@ final class Metrics {
         counter("penstock_account_sent_messages", "Messages delivered.", traffic.outMessages(), labels);
         counter("penstock_account_sent_bytes", "Bytes delivered.", traffic.outBytes(), labels);
         counter("penstock_account_slow_consumers", SLOW, traffic.slowConsumers(), labels);
+        counter(
+                "penstock_account_unrouted_messages",
+                "Messages that reached nobody.",
+                account.unroutedMessages(),
+                labels);
+        counter(
+                "penstock_account_unheld_messages",
+                "Deliveries not held for lack of memory.",
+                account.unheldMessages(),
+                labels);
         rateLimits(account);
     }
 

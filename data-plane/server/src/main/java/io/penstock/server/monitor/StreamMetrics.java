@@ -30,6 +30,11 @@ final class StreamMetrics {
                 activity.discarded(),
                 labels);
         scrape.counter(
+                "penstock_stream_expired_unread_messages",
+                "Messages that max_age removed before a durable consumer was done with them.",
+                activity.expiredUnread(),
+                labels);
+        scrape.counter(
                 "penstock_stream_refused_without_reply",
                 "Refused publishes that had no reply subject.",
                 activity.refusedWithoutReply(),

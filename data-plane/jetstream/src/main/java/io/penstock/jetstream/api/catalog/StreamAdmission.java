@@ -10,6 +10,7 @@ import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
@@ -71,7 +72,7 @@ public final class StreamAdmission {
                     assignments == null ? 1 : assignments.nodes(),
                     account.host().options().maxStorage());
         }
-        StreamConfig wanted = AccountPolicy.create(account, existing, asked);
+        StreamConfig wanted = AccountPolicy.create(account, existing, ManagedFields.keep(existing, asked));
         ArchiveChecks.check(account, wanted, existing);
         return rules(account, wanted, request.pedantic()).check(wanted);
     }
@@ -93,7 +94,7 @@ public final class StreamAdmission {
                     ? MqttStreamConfigs.withDefaultSize(before, asked.maxBytes())
                     : before;
         }
-        StreamConfig wanted = AccountPolicy.update(call, before, asked);
+        StreamConfig wanted = AccountPolicy.update(call, before, ManagedFields.keep(before, asked));
         ArchiveChecks.check(call.account(), wanted, before);
         return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
     }

@@ -13,6 +13,7 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.group.DeferredCleanup;
@@ -41,6 +42,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.WorkerSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -66,6 +68,11 @@ public final class ConsumerChanges {
 
     /** By account, the loop checks that wait for other streams. */
     private final Map<String, Integer> loopChecks = new HashMap<>();
+
+    /** By managed consumer, the changes that are proposed and not yet applied. */
+    private final Map<Named, Integer> changing = new HashMap<>();
+
+    private record Named(StreamLeader stream, String consumer) {}
 
     private final SourcingConsumers sourcing = new SourcingConsumers();
 
@@ -112,7 +119,31 @@ public final class ConsumerChanges {
                     () -> freeName(stream, call.account().host().random()));
             name = asked.name();
         }
-        create(call, stream, name, asked, request);
+        createAfterChange(call, stream, name, asked, request);
+    }
+
+    /** A declaration waits for a proposed change. Merged with the older settings, it would undo that change. */
+    private void createAfterChange(
+            ApiCall call, StreamLeader stream, String name, ConsumerConfig asked, Requests.ConsumerCreate request) {
+        if (asked.metadata().containsKey(WorkerSettings.MANAGED_FIELDS_KEY)
+                || !changing.containsKey(new Named(stream, name))) {
+            create(call, stream, name, asked, request);
+            return;
+        }
+        Runnable again = () -> resume(call, stream, () -> createAfterChange(call, stream, name, asked, request));
+        stream.group()
+                .afterPending(call.account().name(), () -> stream.group().loop().execute(again));
+    }
+
+    /** Continues a create after a wait. */
+    private static void resume(ApiCall call, StreamLeader stream, Runnable step) {
+        if (Calls.stillLed(call, CREATED, stream)) {
+            try {
+                step.run();
+            } catch (JsException e) {
+                Responder.error(call, CREATED, e.error());
+            }
+        }
     }
 
     private static void checkNames(ConsumerConfig asked, String name, boolean durableForm, boolean named) {
@@ -147,26 +178,45 @@ public final class ConsumerChanges {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
-        ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic());
-        ConsumerConfig config = rules.check(asked);
+        ConsumerState existing = stream.machine().consumer(name);
+        ConsumerConfig stored = existing == null ? null : existing.config();
+        ConsumerConfig merged = ManagedFields.keep(stored, asked);
+        ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(merged), parent, request.pedantic());
+        ConsumerConfig config = rules.check(merged);
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
-        ConsumerState existing = stream.machine().consumer(id);
-        boolean unchanged =
-                existing != null && existing.config().equals(ConsumerRules.keepingPause(existing.config(), config));
+        boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {
-            rules.checkMetadata(config, existing == null ? null : existing.config());
+            rules.checkMetadata(config, stored);
+            ConsumerConfigRules.checkWorkerSettings(
+                    config, stored, stream.group().supports(ClusterFeature.WORKER_SETTINGS));
             ConsumerConfigRules.checkRelease(config, stream.group().supports(ClusterFeature.CONSUMER_FEATURES));
         }
-        if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters()) {
+        if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters() || inheritsDeadLetters(stored, asked, config)) {
             admit(call, stream, id, config, action);
         } else {
             DeadLetterRights.checkSubject(call.origin(), account.name(), config);
             admitUnlessLoop(call, stream, id, config, action);
         }
+    }
+
+    private static boolean isUnchanged(ConsumerState existing, ConsumerConfig next) {
+        return existing != null && existing.config().equals(ConsumerRules.keepingPause(existing.config(), next));
+    }
+
+    /** A declaration that keeps the dead-letter subject and the filters needs no right to that subject. */
+    private static boolean inheritsDeadLetters(ConsumerConfig stored, ConsumerConfig asked, ConsumerConfig next) {
+        return stored != null
+                && ManagedFields.isDeclaration(stored.metadata(), asked.metadata())
+                && ConsumerFeatures.of(stored)
+                        .deadLetterSubject()
+                        .equals(ConsumerFeatures.of(next).deadLetterSubject())
+                && ConsumerState.filterOf(stored)
+                        .patterns()
+                        .equals(ConsumerState.filterOf(next).patterns());
     }
 
     private void admitUnlessLoop(
@@ -177,12 +227,8 @@ public final class ConsumerChanges {
             loopChecks.computeIfPresent(account, (_, count) -> count == 1 ? null : count - 1);
             if (refusal != null) {
                 Responder.error(call, CREATED, refusal);
-            } else if (Calls.stillLed(call, CREATED, stream)) {
-                try {
-                    admit(call, stream, id, config, action);
-                } catch (JsException e) {
-                    Responder.error(call, CREATED, e.error());
-                }
+            } else {
+                resume(call, stream, () -> admit(call, stream, id, config, action));
             }
         });
     }
@@ -258,6 +304,12 @@ public final class ConsumerChanges {
             }
         }));
         Runnable release = reserve(stream, bytes);
+        Named named = new Named(stream, id);
+        boolean managed = config.metadata().containsKey(WorkerSettings.MANAGED_FIELDS_KEY)
+                && !isUnchanged(stream.machine().consumer(id), config);
+        if (managed) {
+            changing.merge(named, 1, Integer::sum);
+        }
         if (exists) {
             DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_PUT, body, waiter);
         } else {
@@ -266,6 +318,9 @@ public final class ConsumerChanges {
         stream.group().afterPending(stream.account().name(), () -> {
             arrived.run();
             release.run();
+            if (managed) {
+                changing.computeIfPresent(named, (_, count) -> count == 1 ? null : count - 1);
+            }
         });
     }
 

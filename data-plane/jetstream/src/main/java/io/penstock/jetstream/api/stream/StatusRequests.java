@@ -57,7 +57,8 @@ public final class StatusRequests {
                 mirror ? sources.getFirst() : null,
                 mirror ? List.of() : sources,
                 Scheduler.statusOf(stream));
-        ObjectNode fields = JetStreamJson.tree(status);
+        ObjectNode fields = JetStreamJson.tree(status)
+                .put("expired_unread", stream.ledConsumers().expiredUnread());
         if (stream.group().supports(ClusterFeature.PRODUCER_HEADERS)) {
             fields.put("producer_headers", true);
         }

@@ -26,6 +26,9 @@ public final class AckProcessor {
     /** What an advisory counts for in an {@link Allowance}. */
     private static final int ADVISORY_UNITS = 8;
 
+    /** The longest time that a new leader waits for the progress acks of held messages. */
+    private static final long MAX_GRACE_NANOS = 10_000_000_000L;
+
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final Runnable wake;
@@ -50,6 +53,9 @@ public final class AckProcessor {
     /** From this sequence on, pending messages may have been purged; 0 when none may. */
     private long purgedFrom;
 
+    /** Since when acks reach this leader, by the steady clock. */
+    private long listeningSince;
+
     /** @param wake is run when there may be something to deliver, or a new dead letter */
     public AckProcessor(ConsumerContext context, ProgressWriter progress, Supplier<AckCounts> counts, Runnable wake) {
         this.context = context;
@@ -69,6 +75,11 @@ public final class AckProcessor {
 
     public AckDeadlines deadlines() {
         return deadlines;
+    }
+
+    /** Notes that acks may have been lost until now, as during an election or a move. */
+    public void beginListening() {
+        listeningSince = context.loop().steady();
     }
 
     /** The leader's copy was replaced. */
@@ -141,7 +152,7 @@ public final class AckProcessor {
         } else if (entry != null) {
             switch (body.kind()) {
                 case NAK -> nak(entry, ack, body.delayNanos());
-                case PROGRESS -> inProgress(entry);
+                case PROGRESS -> inProgress(entry, ack);
                 case TERM -> term(entry, body.argument());
                 case ACK, NEXT, UNKNOWN -> {}
             }
@@ -241,16 +252,20 @@ public final class AckProcessor {
         cumulative.afterAll(action);
     }
 
-    private void nak(PendingSet.Entry entry, AckSubject ack, long delayNanos) {
+    private void nak(PendingSet.Entry entry, AckSubject ack, long askedNanos) {
         long sequence = entry.streamSequence();
-        if (progress.features().keyToken() > 0 && ack.deliveries() < entry.deliveries()) {
+        if ((progress.features().keyToken() > 0 || progress.features().holds())
+                && ack.deliveries() < entry.deliveries()) {
             // Another worker has the message by now.
             return;
         }
         counts().naked();
         advisories()
                 .naked(context.streamName(), name(), ack.consumerSequence(), ack.streamSequence(), ack.deliveries());
-        if (progress.features().hasDeadLetters() && progress.live().exhausts(entry.deliveries())) {
+        boolean last = progress.live().exhausts(entry.deliveries());
+        long delayNanos =
+                askedNanos > 0 || last ? askedNanos : progress.features().nakDelayNanos(entry.deliveries());
+        if (progress.features().hasDeadLetters() && last) {
             giveUp(entry);
         } else if (delayNanos > 0) {
             pending().queue(sequence, false);
@@ -270,8 +285,9 @@ public final class AckProcessor {
         wake.run();
     }
 
-    private void inProgress(PendingSet.Entry entry) {
-        if (!entry.queued()) {
+    private void inProgress(PendingSet.Entry entry, AckSubject ack) {
+        boolean stale = progress.features().holds() && (ack.deliveries() < entry.deliveries() || isDelayed(entry));
+        if (!entry.queued() && !stale) {
             defer(entry, update.waitOf(entry), false);
         }
     }
@@ -347,12 +363,25 @@ public final class AckProcessor {
             return;
         }
         PendingSet.Entry entry = pending().get(sequence);
-        if (progress.live().exhausts(entry.deliveries())) {
+        long grace = graceNanos(entry);
+        if (grace > 0) {
+            defer(entry, grace, false);
+        } else if (progress.live().exhausts(entry.deliveries())) {
             giveUp(entry);
         } else {
             redeliveries.add(pending(), sequence);
             returned(sequence);
         }
+    }
+
+    /** How much longer an overdue message waits, because its worker's node could not reach a leader. */
+    private long graceNanos(PendingSet.Entry entry) {
+        if (!progress.features().holds() || entry.queued() || isDelayed(entry)) {
+            return 0;
+        }
+        return listeningSince
+                + Math.min(update.waitOf(entry), MAX_GRACE_NANOS)
+                - context.loop().steady();
     }
 
     private void giveUp(PendingSet.Entry entry) {

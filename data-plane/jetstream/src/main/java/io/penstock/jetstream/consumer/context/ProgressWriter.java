@@ -137,6 +137,10 @@ public final class ProgressWriter {
     /** The features that are in force. While an earlier release may lead or follow, none is. */
     public ConsumerFeatures features() {
         ConsumerFeatures features = live.features();
+        if ((features.holds() || !features.nakDelays().isEmpty())
+                && !context.group().supports(ClusterFeature.WORKER_SETTINGS)) {
+            features = features.withoutWorkerSettings();
+        }
         boolean any = features.keyToken() > 0 || features.hasDeadLetters();
         return any && !context.group().supports(ClusterFeature.CONSUMER_FEATURES) ? ConsumerFeatures.NONE : features;
     }

@@ -286,7 +286,7 @@ public final class Delivery {
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
         if (push != null) {
-            Outcome outcome = outlet.deliver(push.subject(), out);
+            Outcome outcome = outlet.deliver(push.subject(), out, deliveries);
             // A mirror or source must not pass over a message.
             if (outcome == Outcome.WITHHELD
                     && ConsumerRules.counts(config())
@@ -306,7 +306,7 @@ public final class Delivery {
                 waiter != null;
                 waiter = pulls.next(size, backlog, now)) {
             Outcome outcome =
-                    outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()));
+                    outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()), deliveries);
             if (outcome == Outcome.WITHHELD) {
                 return withheld(message, again, now);
             }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -48,6 +49,11 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
         return id.isEmpty()
                 ? this
                 : new Outgoing(subject, reply, Headers.append(headers, "Nats-Pin-Id: " + id + "\r\n"), payload);
+    }
+
+    /** The same message with a mark that asks the worker's node to hold it. */
+    Outgoing marked(long waitNanos, long boundNanos) {
+        return new Outgoing(subject, reply, new HoldMark(reply, waitNanos, boundNanos).addTo(headers), payload);
     }
 
     /** Hands it to the subscribers of {@code route}. */

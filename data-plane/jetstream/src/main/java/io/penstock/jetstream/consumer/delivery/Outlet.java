@@ -1,8 +1,10 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.header.Headers;
 import java.util.ArrayDeque;
 
@@ -17,7 +19,7 @@ final class Outlet {
 
     private static final int ITEM_BYTES = 160;
 
-    private record Item(String route, Outgoing message) {}
+    private record Item(String route, Outgoing message, boolean held) {}
 
     private final AccountContext account;
     private final ProgressWriter progress;
@@ -35,14 +37,17 @@ final class Outlet {
     }
 
     /** If the message is received, the caller notes the delivery within this turn. */
-    Outcome deliver(String route, Outgoing message) {
-        if (waitingBytes == 0 && progress.features().keyToken() == 0) {
+    Outcome deliver(String route, Outgoing plain, int deliveries) {
+        ConsumerFeatures features = progress.features();
+        Outgoing message =
+                features.holds() ? plain.marked(progress.live().ackWait(deliveries), features.holdNanos()) : plain;
+        if (waitingBytes == 0 && features.keyToken() == 0) {
             return message.deliver(account, route);
         }
         if (!account.hasInterest(route)) {
             return Outcome.NO_RECEIVER;
         }
-        queue(new Item(route, message));
+        queue(new Item(route, message, features.holds()));
         return Outcome.RECEIVED;
     }
 
@@ -51,7 +56,7 @@ final class Outlet {
         if (waitingBytes == 0) {
             account.send(route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE)));
+            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE), false));
         }
     }
 
@@ -76,7 +81,11 @@ final class Outlet {
 
     private void send(Item item) {
         waitingBytes -= bytes(item);
-        item.message.deliver(account, item.route);
+        Outcome outcome = item.message.deliver(account, item.route);
+        if (outcome == Outcome.NO_RECEIVER && item.held) {
+            // The worker left while the message waited for the log.
+            account.send(item.message.reply(), null, Headers.NONE, HoldMark.nak());
+        }
     }
 
     private static long bytes(Item item) {

@@ -37,6 +37,7 @@ final class CompactConfig {
             bytes += PATTERN_BYTES + text(subject);
         }
         if (!USUAL_METADATA.equals(config.metadata())) {
+            bytes += 32 * ConsumerFeatures.of(config).nakDelays().size();
             for (Map.Entry<String, String> entry : config.metadata().entrySet()) {
                 bytes += 16 + text(entry.getKey()) + text(entry.getValue());
             }

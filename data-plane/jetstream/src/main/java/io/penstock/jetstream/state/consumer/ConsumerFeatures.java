@@ -6,6 +6,9 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.text.WorkerSettings;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -18,12 +21,16 @@ import java.util.regex.Pattern;
  *
  * @param deadLetterSubject where messages go that are given up; empty for nowhere
  * @param keyToken the subject token, counted from 1, whose values are each delivered one message at a time; 0 for none
+ * @param holdNanos how long a connected worker may keep a message; 0 when only ack_wait applies
+ * @param nakDelays the delays of plain naks, by delivery count
  */
-public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
+public record ConsumerFeatures(String deadLetterSubject, int keyToken, long holdNanos, List<Duration> nakDelays) {
     public static final String PREFIX = "penstock.";
     public static final String DEAD_LETTER_SUBJECT = "penstock.dead_letter_subject";
     public static final String KEY_TOKEN = "penstock.key_token";
-    public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0);
+    public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0, 0, List.of());
+    public static final List<String> WORKER_KEYS =
+            List.of(WorkerSettings.HOLD_KEY, WorkerSettings.NAK_DELAY_KEY, WorkerSettings.MANAGED_FIELDS_KEY);
 
     private static final int MOST_KEY_TOKEN = 255;
     private static final int MOST_SUBJECT_BYTES = 1_024;
@@ -33,12 +40,16 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
     public static ConsumerFeatures of(ConsumerConfig config) {
         String subject = config.metadata().get(DEAD_LETTER_SUBJECT);
         String token = config.metadata().get(KEY_TOKEN);
-        if (subject == null && token == null) {
+        String hold = config.metadata().get(WorkerSettings.HOLD_KEY);
+        String delays = config.metadata().get(WorkerSettings.NAK_DELAY_KEY);
+        if (subject == null && token == null && hold == null && delays == null) {
             return NONE;
         }
         return new ConsumerFeatures(
                 subject == null ? "" : orElse(() -> subject(subject.strip(), config), ""),
-                token == null ? 0 : orElse(() -> token(token.strip(), config), 0));
+                token == null ? 0 : orElse(() -> token(token.strip(), config), 0),
+                hold == null ? 0 : orElse(() -> hold(hold, config), 0L),
+                delays == null ? List.of() : orElse(() -> delays(delays, config), List.of()));
     }
 
     private static <T> T orElse(Supplier<T> value, T off) {
@@ -64,9 +75,14 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
             switch (key) {
                 case DEAD_LETTER_SUBJECT -> subject(value.strip(), config);
                 case KEY_TOKEN -> token(value.strip(), config);
+                case WorkerSettings.HOLD_KEY -> hold(value, config);
+                case WorkerSettings.NAK_DELAY_KEY -> delays(value, config);
+                case WorkerSettings.MANAGED_FIELDS_KEY -> {
+                    // ManagedFields checks the list.
+                }
                 default ->
-                    throw invalid(
-                            "\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + " and " + KEY_TOKEN);
+                    throw invalid("\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + ", " + KEY_TOKEN
+                            + ", " + WorkerSettings.HOLD_KEY + " and " + WorkerSettings.NAK_DELAY_KEY);
             }
         });
     }
@@ -106,9 +122,46 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
         return token;
     }
 
+    private static long hold(String text, ConsumerConfig config) {
+        if (config.ackPolicy() != AckPolicy.EXPLICIT) {
+            throw invalid(WorkerSettings.HOLD_KEY + " needs ack policy explicit");
+        }
+        return parsed(() -> WorkerSettings.hold(text)).toNanos();
+    }
+
+    private static List<Duration> delays(String text, ConsumerConfig config) {
+        if (!ConsumerRules.takesAcks(config)) {
+            throw invalid(WorkerSettings.NAK_DELAY_KEY + " needs ack policy explicit or all");
+        }
+        return parsed(() -> WorkerSettings.nakDelays(text));
+    }
+
+    private static <T> T parsed(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw invalid(e.getMessage());
+        }
+    }
+
     /** The error for metadata that can not be accepted. */
     public static JsException invalid(String cause) {
         return new JsException(new ApiError(400, JsError.CONSUMER_CREATE.code(), "consumer metadata " + cause));
+    }
+
+    public boolean holds() {
+        return holdNanos > 0;
+    }
+
+    /** The delay of a plain nak; {@code deliveries} counts from 1. */
+    public long nakDelayNanos(int deliveries) {
+        return nakDelays.isEmpty()
+                ? 0
+                : nakDelays.get(Math.min(deliveries, nakDelays.size()) - 1).toNanos();
+    }
+
+    public ConsumerFeatures withoutWorkerSettings() {
+        return new ConsumerFeatures(deadLetterSubject, keyToken, 0, List.of());
     }
 
     public boolean hasDeadLetters() {

@@ -1,0 +1,121 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingWorker.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.PublishRights;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ManagedFieldsTest {
+    private static final String MANAGED = "'ack_wait':7,'metadata':{'penstock.managed_fields':' ACK_WAIT, description',"
+            + "'penstock.key_token':'2','penstock.dead_letter_subject':'dead'}";
+    private static final String CREATE = "CONSUMER.CREATE.S.c";
+
+    private final TestingNode node = new TestingNode().start();
+
+    @BeforeEach
+    void createStreams() {
+        node.create("S", "'subjects':['s.*']");
+        node.create("DEAD", "'subjects':['dead']");
+    }
+
+    private static String request(String action, String more) {
+        return Stored.json("{'stream_name':'S','action':'%s','config':{'durable_name':'c','ack_policy':'explicit',%s}}"
+                .formatted(action, more));
+    }
+
+    private JsonNode put(String more) {
+        return config(node.api(CREATE, request("", more)));
+    }
+
+    private static JsonNode config(JsonNode answer) {
+        assertThat(answer.get("error")).isNull();
+        return answer.get("config");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "create", "update"})
+    void aDeclarationKeepsTheManagedSettings(String action) {
+        JsonNode managed = put(MANAGED);
+        assertThat(config(node.api(CREATE, request(action, "'backoff':[1,2],'description':'mine'"))))
+                .isEqualTo(managed);
+    }
+
+    @Test
+    void anUnmanagedFieldChangesWithoutTheRightToTheKeptDeadLetterSubject() {
+        JsonNode managed = put(MANAGED);
+        node.client.rights = new PublishRights(false, List.of(), List.of("dead"));
+        assertThat(node.api(CREATE, request("create", "'max_deliver':3"))
+                        .at("/error/err_code")
+                        .asInt())
+                .isEqualTo(10148);
+        JsonNode changed = put("'max_deliver':3");
+        assertThat(changed.get("max_deliver").asInt()).isEqualTo(3);
+        assertThat(changed.get("metadata")).isEqualTo(managed.get("metadata"));
+        assertThat(node.api(CREATE, request("", "'filter_subject':'s.a'"))
+                        .at("/error/code")
+                        .asInt())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aRequestWithTheKeyReleases() {
+        put(MANAGED);
+        assertThat(put("'metadata':{'penstock.managed_fields':''}").toString()).doesNotContain("key_token");
+        assertThat(put("'ack_wait':9").get("ack_wait").asInt()).isEqualTo(9);
+    }
+
+    @Test
+    void listedMetadataWinsOverADeclarationThatNamesIt() {
+        JsonNode managed = put("'metadata':{'penstock.managed_fields':'metadata penstock.hold','team':'a'}");
+        assertThat(put("'metadata':{'penstock.hold':'1m','team':'b'}")).isEqualTo(managed);
+    }
+
+    @Test
+    void omittingAKeyRemovesItWhereNothingWasManaged() {
+        put("'metadata':{'penstock.key_token':'2'}");
+        assertThat(put("'ack_wait':9").toString()).doesNotContain("penstock.");
+        config(node.update("S", "'metadata':{'penstock.suspended':'true'}"));
+        assertThat(config(node.update("S", "'max_msgs':9")).toString()).doesNotContain("penstock.");
+    }
+
+    @Test
+    void aDeclarationDoesNotUndoAChangeThatIsOnItsWay() {
+        put("'ack_wait':9");
+        TestingNode.Inbox answers = node.inbox();
+        node.send(
+                "$JS.API." + CREATE,
+                answers.subject,
+                request("", "'ack_wait':7,'metadata':{'penstock.managed_fields':'ack_wait'}"));
+        assertThat(put("'ack_wait':9").get("ack_wait").asInt()).isEqualTo(7);
+    }
+
+    @Test
+    void aStreamKeepsItsManagedSettings() {
+        String declared = "'max_age':" + SECOND;
+        node.create("T", declared);
+        JsonNode managed = config(node.update(
+                "T",
+                "'max_msgs':5,'duplicate_window':" + SECOND
+                        + ",'metadata':{'penstock.managed_fields':'max_age max_msgs','penstock.suspended':'true'}"));
+        assertThat(config(node.create("T", declared))).isEqualTo(managed);
+        assertThat(config(node.update("T", declared))).isEqualTo(managed);
+        assertThat(node.create("T", "'max_bytes':999").at("/error/err_code").asInt())
+                .isEqualTo(10058);
+        assertThat(config(node.update("T", "'max_bytes':999")).get("max_bytes").asInt())
+                .isEqualTo(999);
+    }
+
+    @Test
+    void refusesAnUnknownFieldByName() {
+        String list = "'metadata':{'penstock.managed_fields':'description ackwait'}";
+        assertThat(List.of(node.create("T", list), node.api(CREATE, request("", list))))
+                .allSatisfy(answer -> assertThat(answer.at("/error/description").asText())
+                        .contains("penstock.managed_fields names \"ackwait\""));
+    }
+}

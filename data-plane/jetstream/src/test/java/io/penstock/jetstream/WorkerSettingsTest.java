@@ -1,0 +1,93 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingWorker.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The leader's side of nak delays and held messages, and its count of unread messages that expired. */
+class WorkerSettingsTest {
+    private final TestingNode node = new TestingNode().start();
+    private final TestingWorker worker = new TestingWorker(node, "S", "c");
+
+    @BeforeEach
+    void storeOneMessage() {
+        node.create("S", "'subjects':['s.*']");
+        node.publish("s.a", "job");
+    }
+
+    private Message nextAfter(int seconds) {
+        node.loop.advance(seconds * SECOND - SECOND / 4);
+        assertThat(worker.fetch(1)).isEmpty();
+        node.loop.advance(SECOND / 2);
+        return worker.next();
+    }
+
+    @Test
+    void plainNaksWaitByDeliveryCountAlsoOverARestart() {
+        worker.put(Stored.json("'max_deliver':6,'metadata':{'penstock.nak_delay':'1s 10s 1m'}"));
+        Message message = worker.next();
+        for (int seconds : List.of(1, 10, 60, 60)) {
+            worker.answer("-NAK", message);
+            node.crash();
+            message = nextAfter(seconds);
+        }
+        worker.answer("-NAK 2s", message);
+        worker.answer("-NAK", nextAfter(2));
+        assertThat(worker.fetch(1)).isEmpty();
+        assertThat(worker.info().get("num_ack_pending").asInt())
+                .as("the last nak has no delay")
+                .isZero();
+    }
+
+    @Test
+    void ignoresNaksAndProgressOfAnOlderDelivery() {
+        worker.put(Stored.json("'metadata':{'penstock.hold':'15m'}"));
+        Message first = worker.next();
+        nextAfter(30);
+        node.loop.advance(20 * SECOND);
+        worker.answer("+WPI", first);
+        worker.answer("-NAK", first);
+        Message third = nextAfter(10);
+        worker.answer("-NAK 2s", third);
+        worker.answer("+WPI", third);
+        nextAfter(2);
+    }
+
+    @Test
+    void aNewLeaderWaitsForTheProgressOfHeldMessages() {
+        worker.put(Stored.json("'metadata':{'penstock.hold':'15m'}"));
+        worker.next();
+        node.loop.advance(29 * SECOND);
+        node.crash();
+        nextAfter(10);
+    }
+
+    @Test
+    void refusesWhatCannotWorkByName() {
+        for (String key : List.of("penstock.hold", "penstock.nak_delay")) {
+            String metadata = Stored.json("'metadata':{'" + key + "':'%s'}");
+            assertThat(worker.put(metadata.formatted("soon")).toString()).contains(key + " must be");
+            assertThat(node.createConsumer("S", "c", metadata.formatted("1m")).toString())
+                    .contains(key + " needs ack policy explicit");
+        }
+    }
+
+    @Test
+    void countsExpiredMessagesThatADurableConsumerStillNeeded() {
+        node.update("S", "'subjects':['s.*'],'max_age':" + 5 * SECOND);
+        worker.put(Stored.json("'filter_subject':'s.a'"));
+        worker.answerAll("+ACK");
+        node.publish("s.a", "pending");
+        worker.next();
+        node.publish("s.a", "undelivered");
+        node.publish("s.b", "filtered out");
+        node.loop.advance(9 * SECOND);
+        assertThat(node.payloads("S")).isEmpty();
+        assertThat(node.api("STREAM.STATUS.S", "").get("expired_unread").asInt())
+                .isEqualTo(2);
+    }
+}
