@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters sourcing schemas mqtt cluster balancer metadata elections"
+SIMULATIONS="stream replicated deadletters holds sourcing schemas mqtt cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -12,6 +12,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   replicated  three nodes: crashes at any write, cuts, leader changes, moves between groups
   sourcing    the same faults against mirrors, sources, counters and schedules
   deadletters three nodes: dead letters, redrives and keyed delivery under the same faults
+  holds       three nodes: workers hold slow jobs, hang and die while leaders change
   cluster     four nodes with metadata: lost disks, members that come and go
   archive     only the runs of the four above that archive their streams in a failing object store
   schemas     three nodes: schema checks and producer headers under the faults of replicated
@@ -28,6 +29,7 @@ sim_test() {
     replicated) echo ReplicatedSimulationTest ;;
     sourcing) echo SourcingSimulationTest ;;
     deadletters) echo DeadLetterSimulationTest ;;
+    holds) echo HoldSimulationTest ;;
     schemas) echo SchemaSimulationTest ;;
     mqtt) echo MqttSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;

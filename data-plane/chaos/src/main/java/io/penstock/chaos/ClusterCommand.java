@@ -44,7 +44,7 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(
             names = "--workload",
             split = ",",
-            defaultValue = "W1,W2,W3,W4,W5",
+            defaultValue = "W1,W2,W3,W4,W5,W7",
             description = "Any of ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private List<Workload.Kind> workloads;
 

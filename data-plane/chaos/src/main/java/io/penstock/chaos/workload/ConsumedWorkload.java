@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** W2 and W3: a stream whose messages go when they are acknowledged. */
+/** W2, W3 and W7: a stream whose messages go when they are acknowledged. */
 final class ConsumedWorkload implements Workload {
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -62,7 +62,15 @@ final class ConsumedWorkload implements Workload {
 
     /** W2. Its workers ask for more together than may be pending, so the limit is met whenever there is a backlog. */
     static Workload queue(ChaosCluster cluster, long seed, Violations violations) {
-        Durable durable = new Durable("QUEUE", "workers", 36, 1);
+        return queue(cluster, new Durable("QUEUE", "workers", 36, 1), seed, violations);
+    }
+
+    /** W7. */
+    static Workload held(ChaosCluster cluster, long seed, Violations violations) {
+        return queue(cluster, new Durable("QUEUE", "workers", 36, 1, true), seed, violations);
+    }
+
+    private static Workload queue(ChaosCluster cluster, Durable durable, long seed, Violations violations) {
         ConsumedWorkload workload =
                 new ConsumedWorkload(cluster, "QUEUE", RetentionPolicy.WorkQueue, 4, List.of(durable), violations);
         Random seeds = new Random(seed);

@@ -14,15 +14,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** A durable consumer that workers pull from together, and all that they saw and said. Thread-safe. */
 final class Durable {
     private static final Duration ACK_WAIT = Duration.ofSeconds(5);
+    private static final Map<String, String> HOLD = Map.of("penstock.hold", "8s", "penstock.nak_delay", "50ms 200ms");
 
     private final String stream;
     private final String name;
     private final int maxAckPending;
+    private final boolean holds;
     private final Operations acks;
     private final List<Delivery> deliveries = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
@@ -30,6 +33,11 @@ final class Durable {
 
     /** @param attempts how often an acknowledgement is sent that is not answered */
     Durable(String stream, String name, int maxAckPending, int attempts) {
+        this(stream, name, maxAckPending, attempts, false);
+    }
+
+    Durable(String stream, String name, int maxAckPending, int attempts, boolean holds) {
+        this.holds = holds;
         this.stream = stream;
         this.name = name;
         this.maxAckPending = maxAckPending;
@@ -38,6 +46,10 @@ final class Durable {
 
     String name() {
         return name;
+    }
+
+    boolean holds() {
+        return holds;
     }
 
     String pullSubject() {
@@ -49,6 +61,7 @@ final class Durable {
                 .durable(name)
                 .ackPolicy(AckPolicy.Explicit)
                 .ackWait(ACK_WAIT)
+                .metadata(holds ? HOLD : null)
                 .maxAckPending(maxAckPending)
                 .build();
     }
@@ -81,7 +94,9 @@ final class Durable {
     }
 
     synchronized Consumption consumption() {
-        return new Consumption(name, ACK_WAIT, maxAckPending, List.copyOf(deliveries), List.copyOf(replies));
+        // A held message returns early whenever its connection breaks.
+        return new Consumption(
+                name, holds ? Duration.ZERO : ACK_WAIT, maxAckPending, List.copyOf(deliveries), List.copyOf(replies));
     }
 
     /** What holds whether it is drained or not. */

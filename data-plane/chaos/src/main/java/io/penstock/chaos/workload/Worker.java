@@ -6,6 +6,8 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.penstock.chaos.check.Consumption;
 import io.penstock.chaos.host.Client;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -154,6 +156,17 @@ final class Worker {
             if (durable.acks().run(0, () -> isAcknowledged(message))) {
                 durable.replied(Consumption.Kind.ACK_ANSWERED, message);
             }
+        } else if (durable.holds() && random.nextInt(4) == 0) {
+            reconnect(message.getConnection());
+        }
+    }
+
+    /** Drops the connection, so that its node returns the messages that it holds. */
+    private static void reconnect(Connection connection) throws InterruptedException {
+        try {
+            connection.forceReconnect();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

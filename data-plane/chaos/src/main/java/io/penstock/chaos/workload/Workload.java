@@ -62,7 +62,9 @@ public interface Workload {
         /** A mirror, two sources and dead letters, each stream in a group of its own. */
         W5,
         /** MQTT publishers at QoS 1 and 2, persistent subscribers, a shared group and a stream. */
-        W6;
+        W6,
+        /** A work queue with held messages and nak delays, whose workers hang and drop their connections. */
+        W7;
 
         /** Clients of this kind. */
         public Workload create(ChaosCluster cluster, Random random, Violations violations) {
@@ -73,6 +75,7 @@ public interface Workload {
                 case W4 -> new KeyValueWorkload(cluster, random.nextLong(), violations);
                 case W5 -> new CopiesWorkload(cluster, random, violations);
                 case W6 -> new MqttWorkload(cluster, random, violations);
+                case W7 -> ConsumedWorkload.held(cluster, random.nextLong(), violations);
             };
         }
     }

@@ -1,0 +1,179 @@
+package io.penstock.server;
+
+import static io.penstock.server.TestingClient.PATIENCE;
+import static io.penstock.server.TestingClient.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.JetStreamSubscription;
+import io.nats.client.Message;
+import io.nats.client.PullSubscribeOptions;
+import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Held messages, nak delays and managed fields with the Java client on three nodes. */
+@Tag("wire")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class WorkersWireTest {
+    private static final String HOLD = "'metadata':{'penstock.hold':'15m','penstock.nak_delay':'1h'}";
+    private static final String LONG_WAIT = "'ack_wait':600000000000,";
+    private static final String SHORT_WAIT = "'ack_wait':3000000000,";
+
+    @TempDir
+    private static Path directory;
+
+    private static TestingNodes nodes;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new TestingNodes(directory, 3, null, null);
+        nodes.accounts("""
+                accounts {
+                  $SYS { users: [{user: sys, password: sys}] }
+                  A { jetstream: enabled, users: [{user: a, password: a}], exports: [{stream: shared}] }
+                  B { users: [{user: b, password: b}], imports: [{stream: {account: A, subject: shared}}] }
+                }
+                """);
+        nodes.startAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
+
+    /** Creates a stream with jobs and the consumer {@code c}, and returns the number of its leader. */
+    private static int queue(String stream, int jobs, String settings) throws Exception {
+        try (TestingClient client = nodes.connect(0, "a")) {
+            client.stream(stream, "'num_replicas':3");
+            assertThat(client.consumer(stream, "c", settings).get("error")).isNull();
+            client.publish(stream, 1, jobs);
+        }
+        return Integer.parseInt(nodes.awaitLeader(0, stream).substring(1));
+    }
+
+    private static TestingClient worker(int node) throws Exception {
+        return nodes.connect(node % 3, "a");
+    }
+
+    private static Subscription pull(TestingClient client, String stream, int batch) throws Exception {
+        JetStreamSubscription inbox =
+                client.nats().jetStream().subscribe(null, PullSubscribeOptions.fastBind(stream, "c"));
+        inbox.pull(batch);
+        return inbox;
+    }
+
+    private static List<Message> take(Subscription inbox, int count, int delivery) throws InterruptedException {
+        List<Message> taken = new ArrayList<>();
+        while (taken.size() < count) {
+            Message message = inbox.nextMessage(PATIENCE);
+            assertThat(message).isNotNull();
+            assertThat(message.hasHeaders()).isFalse();
+            assertThat(message.metaData().deliveredCount()).isEqualTo(delivery);
+            taken.add(message);
+        }
+        return taken;
+    }
+
+    @Test
+    void anApplicationDeclaresItsManagedConsumerAgain() throws Exception {
+        queue("MANAGED", 1, LONG_WAIT + "'metadata':{'penstock.managed_fields':'ack_wait','penstock.key_token':'1'}");
+        try (TestingClient client = worker(1)) {
+            ConsumerConfiguration kept = client.nats()
+                    .jetStreamManagement()
+                    .createConsumer(
+                            "MANAGED",
+                            ConsumerConfiguration.builder().durable("c").build())
+                    .getConsumerConfiguration();
+            assertThat(kept.getAckWait()).hasMinutes(10);
+            assertThat(kept.getMetadata()).containsKey("penstock.key_token");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextWorkerGetsTheMessagesOfAClosedOne(boolean push) throws Exception {
+        String stream = push ? "PUSH" : "PULL";
+        queue(stream, 3, (push ? "'deliver_subject':'to','deliver_group':'g'," : "") + LONG_WAIT + HOLD);
+        for (int delivery = 1; delivery <= 4; delivery++) {
+            try (TestingClient client = worker(delivery)) {
+                take(push ? client.nats().subscribe("to", "g") : pull(client, stream, 3), 3, delivery);
+            }
+        }
+    }
+
+    @Test
+    void aHungWorkerLosesItsMessageAtTheBoundUntilItIsADeadLetter() throws Exception {
+        try (TestingClient client = worker(1)) {
+            client.stream("DEAD", "'subjects':['dead']");
+            queue(
+                    "HUNG",
+                    1,
+                    LONG_WAIT + "'max_deliver':2,"
+                            + "'metadata':{'penstock.hold':'1s','penstock.dead_letter_subject':'dead'}");
+            Subscription inbox = pull(client, "HUNG", 2);
+            take(inbox, 1, 1);
+            take(inbox, 1, 2);
+            client.awaitMessages("DEAD", 1);
+        }
+    }
+
+    @Test
+    void aSubscriberInAnotherAccountHoldsNothing() throws Exception {
+        int leader = queue("SHARED", 1, "'deliver_subject':'shared','ack_wait':1000000000," + HOLD);
+        try (TestingClient guest = nodes.connect((leader + 1) % 3, "b")) {
+            Subscription inbox = guest.nats().subscribe("shared");
+            take(inbox, 1, 1);
+            take(inbox, 1, 2);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aKilledLeaderRepeatsOnlyTheJobOfItsOwnWorker() throws Exception {
+        int leader = queue("SLOW", 502, SHORT_WAIT + HOLD);
+        try (TestingClient lost = worker(leader);
+                TestingClient slow = worker(leader + 1);
+                TestingClient spare = worker(leader + 2)) {
+            Subscription prefetch = pull(slow, "SLOW", 501);
+            List<Message> jobs = take(prefetch, 501, 1);
+            prefetch.unsubscribe();
+            take(pull(lost, "SLOW", 1), 1, 1);
+            jobs.removeFirst().nak();
+            // The answer shows that the log has the deliveries and the nak.
+            jobs.removeFirst().ackSync(PATIENCE);
+            nodes.kill(leader);
+
+            // The last delivery has timed out, so the earlier ones would have too.
+            eventually()
+                    .until(() -> spare.request(
+                                    "$JS.API.CONSUMER.STATUS.SLOW.c", null, "{'after':'501'}", Duration.ofSeconds(2))
+                            .at("/pending/0/state")
+                            .asText()
+                            .equals("awaiting_redelivery"));
+            assertThat(take(pull(spare, "SLOW", 502), 1, 2))
+                    .extracting(TestingClient::text)
+                    .containsExactly("502");
+            jobs.forEach(Message::ack);
+            spare.await("CONSUMER.INFO.SLOW.c", "/num_ack_pending", 2);
+            assertThat(spare.require("CONSUMER.STATUS.SLOW.c", "")
+                            .get("redeliveries")
+                            .asInt())
+                    .isOne();
+        }
+    }
+}
