@@ -107,6 +107,8 @@ resource "penstock_consumer" "pinned" {
   max_deliver         = 3
   dead_letter_subject = "dead.pinned"
   key_token           = 2
+  hold                = "15m"
+  nak_delay           = ["1s", "60s"]
   priority_groups     = ["jobs"]
   priority_policy     = "pinned_client"
 }

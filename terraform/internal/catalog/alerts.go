@@ -99,6 +99,7 @@ var findingKinds = words{
 	"credential_expiring", "dead_letters_waiting", "dead_letters_refused", "origin_stalled", "edge_site_disconnected",
 	"snapshot_failed", "archive_full", "connector_stalled", "schema_violations",
 	"mqtt_messages_dropped", "mqtt_publishes_refused", "mqtt_sessions_full", "mqtt_retained_full",
+	"retention_near", "consumer_stuck", "unrouted_messages", "slow_consumers", "connections_full",
 }
 
 func (w words) Describe() string { return "Any of `" + strings.Join(w, "`, `") + "`" }

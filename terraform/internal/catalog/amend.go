@@ -15,6 +15,9 @@ func amendStorage(ctx context.Context, env *engine.Env, config, state kind.Value
 	if config["num_replicas"] == int64(1) {
 		patch["num_replicas"] = int64(1)
 	}
+	if err := amendManaged(ctx, env, config, state, patch); err != nil {
+		return err
+	}
 	if !handsBack(patch, "deletion_protection") {
 		return nil
 	}

@@ -32,6 +32,7 @@ var Consumer = &engine.Kind{
 	Shape:    tidy,
 	Validate: validateConsumer,
 	Plan:     planConsumer,
+	Amend:    amendManaged,
 	Change:   changeConsumer,
 	Attrs: slices.Concat([]kind.Attr{
 		{Name: "id", Type: kind.String, Mode: kind.Computed, Doc: "`<account id>/<stream>/<name>`"},
@@ -78,8 +79,11 @@ var consumerNotes = []kind.Attr{
 	{Name: "priority_timeout", Doc: "How long a pinned client may be silent"},
 	{Name: "dead_letter_subject", Check: check.LiteralSubject, Doc: "Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. They wait while there is none"},
 	{Name: "key_token", Min: 1, Max: 255, Doc: "At most one message for each value of this subject token is in flight, in order; 1 is the first token"},
+	{Name: "hold", Doc: "A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once"},
+	{Name: "nak_delay", Doc: "Delays after a nak that names no delay, by delivery count; the last one repeats"},
 	{Name: "pause_until", Doc: "Deliver nothing until then. The actions pause and resume are for what no configuration should hold"},
 	metadata(),
+	managed(),
 }
 
 func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
@@ -102,6 +106,7 @@ func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 		step.Plan["created_at"] = kind.Unknown
 		step.Warnings = append(step.Warnings, "The consumer is deleted and made anew under its name, since on_immutable_change is \"reset\". "+startsAt(step.Kind, step.State, step.Plan))
 	}
+	planManaged(step)
 	return underCeiling(ctx, env, step)
 }
 
@@ -171,11 +176,15 @@ func validateConsumer(config kind.Values) []engine.Fault {
 func validateAcks(config kind.Values) []engine.Fault {
 	var faults []engine.Fault
 	policy := textOf(config, "ack_policy")
-	if known(config, "dead_letter_subject") && (policy == "none" || policy == "flow_control") {
-		faults = append(faults, engine.Fault{Attr: "dead_letter_subject", Text: `Only with ack_policy = "explicit" or "all".`})
+	for _, name := range []string{"dead_letter_subject", "nak_delay"} {
+		if known(config, name) && (policy == "none" || policy == "flow_control") {
+			faults = append(faults, engine.Fault{Attr: name, Text: `Only with ack_policy = "explicit" or "all".`})
+		}
 	}
-	if known(config, "key_token") && policy != "" && policy != "explicit" {
-		faults = append(faults, engine.Fault{Attr: "key_token", Text: `Only with ack_policy = "explicit".`})
+	for _, name := range []string{"key_token", "hold"} {
+		if known(config, name) && policy != "" && policy != "explicit" {
+			faults = append(faults, engine.Fault{Attr: name, Text: `Only with ack_policy = "explicit".`})
+		}
 	}
 	return faults
 }

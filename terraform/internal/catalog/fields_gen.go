@@ -87,6 +87,7 @@ var streamFields = []kind.Attr{
 	{Name: "consumer_limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Attrs: consumerLimitsFields},
 	{Name: "metadata", Type: kind.Map, Mode: kind.Follow},
 	{Name: "deletion_protection", Type: kind.Bool, Mode: kind.Follow, Unset: kind.ByServer, Doc: "While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error."},
+	{Name: "managed_fields", Type: kind.List, Mode: kind.Follow, Doc: "Fields that keep their values when an application declares the stream again. A request without this list adds the fields that it sets. Send a shorter list to release fields."},
 }
 
 var consumerFields = []kind.Attr{
@@ -124,6 +125,9 @@ var consumerFields = []kind.Attr{
 	{Name: "metadata", Type: kind.Map, Mode: kind.Follow},
 	{Name: "dead_letter_subject", Type: kind.String, Mode: kind.Follow, Doc: "Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`."},
 	{Name: "key_token", Type: kind.Int, Mode: kind.Follow, Doc: "At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`."},
+	{Name: "hold", Type: kind.Duration, Mode: kind.Follow, Doc: "A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`."},
+	{Name: "nak_delay", Type: kind.DurationList, Mode: kind.Follow, Doc: "Delays after a nak that names no delay, by delivery count; the last one repeats. Kept as the metadata `penstock.nak_delay`."},
+	{Name: "managed_fields", Type: kind.List, Mode: kind.Follow, Doc: "Fields that keep their values when an application declares the consumer again. A request without this list adds the fields that it sets. Send a shorter list to release fields."},
 }
 
 var kvBucketFields = []kind.Attr{

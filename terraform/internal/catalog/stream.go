@@ -53,6 +53,7 @@ func streamAttrs() []kind.Attr {
 var streamNotes = []kind.Attr{
 	{Name: "name", Check: check.StreamName, Doc: "Name, unique in the account"},
 	description(),
+	managed(),
 	{Name: "subjects", Type: kind.Set, Check: check.Subject, Doc: "Subjects whose messages it keeps; the server's default is its name. No other stream of the account may have them"},
 	{Name: "retention", Doc: "When messages go: by limits alone, when no consumer wants them any more, or when one has acknowledged them. To and from `workqueue` there is no change in place"},
 	{Name: "storage", Doc: "Where messages are kept"},
@@ -182,6 +183,7 @@ const defaultWindow = 2 * time.Minute
 
 func planStream(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	planPromotion(step)
+	planManaged(step)
 	if changes(step, "allow_msg_schedules") && step.Config["allow_rollup_hdrs"] == nil {
 		open(step, "allow_rollup_hdrs")
 	}

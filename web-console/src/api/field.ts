@@ -45,3 +45,18 @@ export function namesOf(fields: readonly ApiField[], ...types: ApiField['type'][
     types.includes(field.type) ? [field.name] : namesOf(field.members ?? [], ...types),
   );
 }
+
+/** A form sends every field. This marks only those that differ from their defaults as managed, and leaves the rest to applications. */
+export function withManaged<T extends Record<string, unknown>>(
+  config: T,
+  fields: readonly ApiField[],
+  serverDefaults: Record<string, unknown>,
+): T {
+  const chosen = fields.filter((field) => {
+    const value = config[field.name];
+    const empty = typeof value === 'object' && Object.keys(value ?? {}).length === 0;
+    return !empty && ![undefined, '', serverDefaults[field.name] ?? defaultOf(field)].includes(value as string);
+  });
+  const managed = chosen.filter(({ name, change }) => change !== 'never' && name !== 'deletion_protection');
+  return { ...config, managed_fields: managed.map(({ name }) => name) };
+}

@@ -92,6 +92,7 @@ export const STREAM_FIELDS: readonly ApiField[] = [
   { name: "consumer_limits", type: "object", members: CONSUMER_LIMITS_FIELDS },
   { name: "metadata", type: "map" },
   { name: "deletion_protection", type: "flag", serverDefault: true },
+  { name: "managed_fields", type: "list" },
 ];
 
 // prettier-ignore
@@ -130,6 +131,9 @@ export const CONSUMER_FIELDS: readonly ApiField[] = [
   { name: "metadata", type: "map" },
   { name: "dead_letter_subject", type: "text" },
   { name: "key_token", type: "number" },
+  { name: "hold", type: "duration" },
+  { name: "nak_delay", type: "durations" },
+  { name: "managed_fields", type: "list" },
 ];
 
 // prettier-ignore

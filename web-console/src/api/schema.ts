@@ -4151,7 +4151,7 @@ export interface paths {
         };
         /**
          * Read the latest samples of a project as OpenMetrics
-         * @description Streams are included with `streams:read`, and consumers with `consumers:read`.
+         * @description Streams are included with `streams:read`, consumers with `consumers:read`, and edge sites with `credentials:read`.
          */
         get: operations["scrapeProject"];
         put?: never;
@@ -6396,6 +6396,16 @@ export interface components {
              * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number;
+            /**
+             * Format: duration-go
+             * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
+             * @example 15m
+             */
+            hold?: string;
+            /** @description Delays after a nak that names no delay, by delivery count; the last one repeats. Kept as the metadata `penstock.nak_delay`. */
+            nak_delay?: string[];
+            /** @description Fields that keep their values when an application declares the consumer again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             account_id: string;
             stream_name: components["schemas"]["StreamName"];
@@ -6562,6 +6572,16 @@ export interface components {
              * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number;
+            /**
+             * Format: duration-go
+             * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
+             * @example 15m
+             */
+            hold?: string;
+            /** @description Delays after a nak that names no delay, by delivery count; the last one repeats. Kept as the metadata `penstock.nak_delay`. */
+            nak_delay?: string[];
+            /** @description Fields that keep their values when an application declares the consumer again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
         };
         ConsumerDeleteDryRun: {
             affected: components["schemas"]["ConsumerAffected"];
@@ -6682,6 +6702,16 @@ export interface components {
              * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number | null;
+            /**
+             * Format: duration-go
+             * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
+             * @example 15m
+             */
+            hold?: string | null;
+            /** @description Delays after a nak that names no delay, by delivery count; the last one repeats. Kept as the metadata `penstock.nak_delay`. */
+            nak_delay?: string[] | null;
+            /** @description Fields that keep their values when an application declares the consumer again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[] | null;
         };
         ConsumerStatus: {
             /** @description Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`, `filter_matches_nothing`, `archive_unavailable` or `dead_letter_refused`. New ones may be added. */
@@ -7322,7 +7352,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused" | "mqtt_sessions_full" | "mqtt_retained_full";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused" | "mqtt_sessions_full" | "mqtt_retained_full" | "retention_near" | "consumer_stuck" | "unrouted_messages" | "slow_consumers" | "connections_full";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -10806,6 +10836,8 @@ export interface components {
             };
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection: boolean;
+            /** @description Fields that keep their values when an application declares the stream again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             account_id: string;
             state: components["schemas"]["StreamState"];
@@ -10965,6 +10997,8 @@ export interface components {
             };
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
+            /** @description Fields that keep their values when an application declares the stream again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
         };
         /** @description What the call would do; nothing was changed. `stream.state` is empty for a stream that does not exist yet. */
         StreamDryRun: {
@@ -11130,6 +11164,8 @@ export interface components {
             } | null;
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
+            /** @description Fields that keep their values when an application declares the stream again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[] | null;
         };
         /** @description Lets one other account mirror or source one stream. */
         StreamShare: {

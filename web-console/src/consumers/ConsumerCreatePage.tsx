@@ -3,6 +3,8 @@ import { useNavigate, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, newIdempotencyKey } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
+import { withManaged } from '../api/field';
+import { CONSUMER_FIELDS } from '../api/fields.gen';
 import { useConsumers, useRefresh, useStream } from '../api/queries';
 import { consumerCreateTabs } from '../lib/code-tabs';
 import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from './consumer-model';
@@ -47,7 +49,7 @@ export function ConsumerCreatePage() {
     try {
       await api.POST('/v1/accounts/{account}/streams/{stream}/consumers', {
         params: { path: { account, stream }, header: { 'Idempotency-Key': key } },
-        body: config,
+        body: withManaged(config, CONSUMER_FIELDS, { ack_wait: '30s', max_ack_pending: 1000 }),
       });
       const more = config.dead_letter_subject ? await deadLetterStream({ account, stream, consumer: config.name }) : '';
       await refresh('consumers', 'stream', 'streams', 'account');

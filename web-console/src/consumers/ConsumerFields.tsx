@@ -23,6 +23,8 @@ const FIELD_OF: Record<string, keyof ConsumerForm> = {
   filter_subjects: 'filters',
   ack_wait: 'ackWait',
   backoff: 'backoff',
+  hold: 'hold',
+  nak_delay: 'nakDelay',
   max_deliver: 'maxDeliver',
   dead_letter_subject: 'deadSubject',
   key_token: 'keyToken',

@@ -40,6 +40,12 @@ export function Acknowledgement({ form, editing }: Props) {
               <CountField label="Deliver at most" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
               <CountField label="Unacknowledged at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
               <DurationsField label="Waits between tries" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
+              {values.ack === 'explicit' ? (
+                <DurationField label="Hold messages for" optional placeholder="off" help="A connected worker keeps its message this long. If it disconnects, another gets the message at once." {...textProps(form, 'hold')} {...unitProps(form, 'holdUnit')} />
+              ) : null}
+              {values.ack === 'flow_control' ? null : (
+                <DurationsField label="Delays after a nak" optional {...textProps(form, 'nakDelay')} placeholder="1s 10s 1m" help="For naks without a delay of their own; the last one repeats." />
+              )}
             </div>
             {values.ack === 'flow_control' ? null : <DeadLetterFields form={form} />}
           </>

@@ -42,6 +42,7 @@ import { PendingSection } from './PendingSection';
 import { PinsSection } from './PinsSection';
 import { StallNote } from './StallNote';
 import { ResetDialog } from './ResetDialog';
+import { ManagedFields } from '../streams/ManagedFields';
 import { natsCommand } from '../lib/shell';
 import { removalFigures, removalOf } from '../lib/removal';
 
@@ -51,6 +52,8 @@ const SETTINGS: [keyof Consumer, string][] = [
   ['ack_policy', 'Acknowledgement'],
   ['ack_wait', 'Ack wait'],
   ['backoff', 'Backoff'],
+  ['hold', 'Hold'],
+  ['nak_delay', 'Nak delays'],
   ['max_deliver', 'Max deliveries'],
   ['dead_letter_subject', 'Dead letters on'],
   ['max_ack_pending', 'Max ack pending'],
@@ -313,6 +316,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
               <dd>{exactTime(consumer.created_at, zone)}</dd>
             </dl>
           </Section>
+          <ManagedFields account={account} stream={stream.name} consumer={consumer.name} config={consumer} />
         </div>
       </div>
       <Section title="History">

@@ -56,3 +56,10 @@ it('says what happens to a message that is not acknowledged', () => {
 it('asks the broker itself for a backoff list, which the CLI has no flag for', () => {
   expect(consumerAddCommand('ORDERS', toConsumer(form({ backoff: '1s 30s' })))).toContain('"backoff":[1000000000,30000000000]');
 });
+
+it('reads hold and nak delays as people type them, and gives them to the CLI as metadata', () => {
+  const typed = form({ hold: ' 1,5 Min', nakDelay: '1 s, 10S; 1 minute' });
+  expect(comeBack(typed)).toMatchObject({ hold: '90s', nak_delay: ['1s', '10s', '1m'] });
+  expect(consumerAddCommand('A', toConsumer(typed))).toMatch(/penstock.hold=90s.*'penstock.nak_delay=1s 10s 1m'/s);
+  expect(Object.keys(consumerErrors(form({ hold: 'long', nakDelay: '1 10' })))).toEqual(['hold', 'nakDelay']);
+});

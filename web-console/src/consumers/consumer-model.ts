@@ -29,6 +29,9 @@ export interface ConsumerForm extends TitledForm {
   ackWaitUnit: FormUnit;
   /** Durations, parted by commas or spaces: "1s 5s 1m". */
   backoff: string;
+  hold: string;
+  holdUnit: FormUnit;
+  nakDelay: string;
   maxDeliver: string;
   maxAckPending: string;
   deadLetters: boolean;
@@ -74,6 +77,9 @@ export const EMPTY_CONSUMER: ConsumerForm = {
   ackWait: '30',
   ackWaitUnit: 'seconds',
   backoff: '',
+  hold: '',
+  holdUnit: 'minutes',
+  nakDelay: '',
   maxDeliver: '',
   maxAckPending: '1000',
   deadLetters: false,
@@ -120,6 +126,8 @@ export function consumerReadings(form: ConsumerForm) {
     startTime: when(form.deliver === 'by_start_time', readTime(form.startTime, currentClock())),
     ackWait: when(acked, required(ackWait, 'A time to wait is needed.')),
     backoff: when(acked, readDurations(form.backoff)),
+    hold: when(form.ack === 'explicit', time(form.hold, form.holdUnit)),
+    nakDelay: when(form.ack === 'explicit' || form.ack === 'all', readDurations(form.nakDelay)),
     maxDeliver: when(acked, most(form.maxDeliver)),
     maxAckPending: when(acked, most(form.maxAckPending)),
     keyToken: when(form.ack === 'explicit', andThen(readCount(form.keyToken), (token) => (token > 0 && token <= 255 ? value(token) : wrong('Tokens are counted from 1 to 255.')))),
@@ -200,6 +208,8 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
     ...(keepsDeadLetters(form) ? { dead_letter_subject: deadLetterSubject(form) } : {}),
     ...given(read.keyToken, (token) => ({ key_token: token })),
     ...given(read.backoff, (steps) => ({ backoff: steps.map(toDuration) })),
+    ...given(read.hold, (ms) => ({ hold: toDuration(ms) })),
+    ...given(read.nakDelay, (steps) => ({ nak_delay: steps.map(toDuration) })),
     ...(form.filters.length === 1 ? { filter_subject: form.filters[0] as string } : form.filters.length ? { filter_subjects: form.filters } : {}),
     replay_policy: form.replay,
     ...given(read.sample, (share) => ({ sample_freq: `${share}%` })),
@@ -214,6 +224,7 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
 
 export function fromConsumer(consumer: Consumer): ConsumerForm {
   const wait = durationField(consumer.ack_wait, 'seconds');
+  const hold = durationField(consumer.hold, 'minutes');
   const inactive = durationField(consumer.inactive_threshold, 'minutes');
   const expires = durationField(consumer.max_expires, 'seconds');
   const timeout = durationField(consumer.priority_timeout, 'seconds');
@@ -233,6 +244,9 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     ackWait: wait.text || '30',
     ackWaitUnit: wait.text ? wait.unit : 'seconds',
     backoff: (consumer.backoff ?? []).join(' '),
+    hold: hold.text,
+    holdUnit: hold.unit,
+    nakDelay: (consumer.nak_delay ?? []).join(' '),
     maxDeliver: countText(consumer.max_deliver),
     maxAckPending: countText(consumer.max_ack_pending),
     deadLetters: Boolean(consumer.dead_letter_subject),
@@ -292,5 +306,9 @@ export function consumerSentence(form: ConsumerForm): string {
   const token = valueOf(read.keyToken);
   const keyed = token ? ` Messages with the same token ${token} in their subject are handled one at a time, in order.` : '';
   const out = mostOut ? ` At most ${count(mostOut)} messages are unacknowledged at once.` : '';
-  return `${at}${what}${to}. A message that is not acknowledged within ${wait} comes again${tries}.${dead}${out}${keyed}`;
+  const hold = valueOf(read.hold);
+  const again = hold ? `A message comes again when its worker disconnects or has held it for ${durationWords(hold)}` : `A message that is not acknowledged within ${wait} comes again`;
+  const delays = valueOf(read.nakDelay);
+  const delayed = delays ? ` After a nak it waits ${durationsWords(delays)}.` : '';
+  return `${at}${what}${to}. ${again}${tries}.${dead}${delayed}${out}${keyed}`;
 }

@@ -98,3 +98,20 @@ it('deletes with the broker’s own counts before the name is typed', async () =
   await user.click(within(dialog).getByRole('button', { name: 'Delete consumer' }));
   await expect.poll(() => state.streams.get('ORDERS')?.consumers.has('fraud-score')).toBe(false);
 });
+
+it('releases one managed field and keeps the others', async () => {
+  const state = freightState();
+  consumerOf(state, 'fulfilment').managed_fields = ['ack_wait', 'max_deliver'];
+  const { user } = renderApp(`${CONSUMERS}/fulfilment`, state);
+  await user.click(await screen.findByRole('button', { name: 'Release ack_wait' }));
+  await expect.poll(() => consumerOf(state, 'fulfilment').managed_fields).toEqual(['max_deliver']);
+});
+
+it('manages only the fields of a new consumer that differ from their defaults', async () => {
+  const state = freightState();
+  const { user } = renderApp(`${CONSUMERS}/~new`, state);
+  await user.type(await screen.findByLabelText('Name'), 'w');
+  await user.type(screen.getByRole('textbox', { name: /^Hold messages for/ }), '15');
+  await user.click(screen.getByRole('button', { name: 'Create consumer' }));
+  await expect.poll(() => consumerOf(state, 'w')).toMatchObject({ hold: '15m', managed_fields: ['hold'] });
+});

@@ -42,12 +42,14 @@ export function consumerMetadata(config: ConsumerCreate): Record<string, string>
     ...config.metadata,
     ...(config.dead_letter_subject ? { 'penstock.dead_letter_subject': config.dead_letter_subject } : {}),
     ...(config.key_token ? { 'penstock.key_token': String(config.key_token) } : {}),
+    ...(config.hold ? { 'penstock.hold': config.hold } : {}),
+    ...(config.nak_delay?.length ? { 'penstock.nak_delay': config.nak_delay.join(' ') } : {}),
   };
   return Object.keys(metadata).length ? metadata : undefined;
 }
 
 export function consumerToBroker(config: ConsumerCreate): object {
-  const made = toBroker({ ...config, metadata: consumerMetadata(config), dead_letter_subject: undefined, key_token: undefined }) as Record<string, unknown>;
+  const made = toBroker({ ...config, metadata: consumerMetadata(config), dead_letter_subject: undefined, key_token: undefined, hold: undefined, nak_delay: undefined }) as Record<string, unknown>;
   return config.inactive_threshold ? made : { ...made, durable_name: config.name };
 }
 

@@ -5,6 +5,7 @@ import { configValue } from '../lib/config-words';
 import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { briefConfig, fromStream } from './stream-model';
+import { ManagedFields } from './ManagedFields';
 import { GuardedLink } from '../frame/GuardedLink';
 import { CodeTabs } from '../ui/Code';
 import { Section } from '../ui/Page';
@@ -55,6 +56,7 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
             </Section>
           );
         })}
+        <ManagedFields account={account} stream={stream.name} config={stream} />
       </div>
       <aside>
         <div className="line" style={{ marginBottom: 12 }}>

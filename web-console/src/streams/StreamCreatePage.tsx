@@ -4,6 +4,8 @@ import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import { api, dryBody, newIdempotencyKey } from '../api/client';
 import { ApiError, asApiError } from '../api/error';
+import { withManaged } from '../api/field';
+import { STREAM_FIELDS } from '../api/fields.gen';
 import { useAccount, useRefresh, useStream, useStreams } from '../api/queries';
 import { streamCreateTabs } from '../lib/code-tabs';
 import { EMPTY_SOURCE } from '../origins/source-form';
@@ -114,7 +116,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
     try {
       await api.POST('/v1/accounts/{account}/streams', {
         params: { path: { account }, header: { 'Idempotency-Key': key } },
-        body: config,
+        body: withManaged(config, STREAM_FIELDS, { duplicate_window: '2m' }),
       });
       await refresh('streams', 'account', 'onboarding');
       noteDone(`Stream ${config.name} created.`);

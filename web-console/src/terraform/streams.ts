@@ -18,12 +18,12 @@ function fromApi(fields: readonly ApiField[], omitted: Record<string, string | n
 
 const except = (fields: readonly ApiField[], ...names: string[]) => fields.filter((field) => !names.includes(field.name));
 
-export const STREAM: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(STREAM_FIELDS, { duplicate_window: '2m', allow_direct: null })];
+export const STREAM: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(except(STREAM_FIELDS, 'managed_fields'), { duplicate_window: '2m', allow_direct: null })];
 
 export const CONSUMER: readonly Attribute[] = [
   reference('account', 'account_id'),
   { ...reference('stream', 'stream_name'), key: (object) => `stream ${object.account_id}/${object.stream_name}` },
-  ...fromApi(except(CONSUMER_FIELDS, 'pause_until', 'metadata'), { ack_wait: '30s', max_waiting: null, inactive_threshold: '0s', priority_policy: 'none', priority_timeout: '0s' }),
+  ...fromApi(except(CONSUMER_FIELDS, 'pause_until', 'metadata', 'managed_fields'), { ack_wait: '30s', max_waiting: null, inactive_threshold: '0s', priority_policy: 'none', priority_timeout: '0s' }),
   metadata,
 ];
 

@@ -54,6 +54,12 @@ ConsumerCreate:
         stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`.}
     key_token: {type: integer, format: int64, minimum: 1, description: At most one message for each value of this subject token
         (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.}
+    hold: {type: string, format: duration-go, examples: [15m], description: 'A message stays with its worker while the worker is connected,
+        for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.'}
+    nak_delay: {type: array, items: {type: string, format: duration-go, examples: [10s]}, description: 'Delays after a nak that names
+        no delay, by delivery count; the last one repeats. Kept as the metadata `penstock.nak_delay`.'}
+    managed_fields: {type: array, items: {type: string}, description: 'Fields that keep their values when an application declares the
+        consumer again. A request without this list adds the fields that it sets. Send a shorter list to release fields.'}
 
 ConsumerPatch:
   type: object

@@ -5,6 +5,7 @@ import static io.penstock.controlplane.testing.SampleOf.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.monitoring.history.Sampled;
 import io.penstock.controlplane.monitoring.history.Sampler;
@@ -33,6 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -364,7 +366,7 @@ class AlertsTest extends ApiTest {
     }
 
     @Test
-    void deadLettersFireTheDefaultRuleAndAdviceDoesNot() throws SQLException {
+    void deadLettersFireTheDefaultRuleAndAdviceDoesNot() {
         String rules = tenant.accountPath() + "/alert-rules";
         api.post(rules, Map.of("name", "all"));
         assertThat(api.post(rules, Map.of("name", "dead", "findings", List.of("dead_letters_waiting")))
@@ -384,9 +386,27 @@ class AlertsTest extends ApiTest {
         assertThat(alerts().findValuesAsText("kind")).containsExactly("dead_letters_waiting", "dead_letters_waiting");
         assertThat(api.get(tenant.accountPath() + "/findings").body().findValuesAsText("kind"))
                 .containsExactly("dead_letters_waiting", "no_byte_limit");
-        assertThat(PostgresResource.force("update advisor_state set omitted = 0 where findings like '%letters_waiting%'"
-                        + " or id in (select account_id from alert_rule where condition::jsonb ->> 'findings' like '%waiting%'"
-                        + " or (name = 'dead' and condition::jsonb ->> 'stream' is null))"))
+    }
+
+    @Test
+    void aNewKindFiresItsRuleAndIsHiddenFromThePreviousRelease() throws Exception {
+        api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "stuck", "findings", List.of("consumer_stuck")));
+        ConsumerSample idle = consumer("num_pending:1", "stall_reason:'nobody_pulling'");
+        sampled(
+                0,
+                SampleOf.account(
+                        0,
+                        stream(
+                                "",
+                                "",
+                                new ConsumerSample(idle.info(), idle.status(), Optional.of(Duration.ofHours(1))))));
+        assertThat(alerts().findValuesAsText("kind")).containsExactly("consumer_stuck");
+        assertThat(api.get(tenant.accountPath() + "/findings").text("data.0.kind"))
+                .isEqualTo("consumer_stuck");
+        assertThat(PostgresResource.force(
+                        "update advisor_state set omitted = 0 where findings || incidents like '%consumer_stuck%'"
+                                + " or id in (select account_id from alert_rule where (condition::jsonb - 'full')::text like '%stuck%'"
+                                + " or (name = 'stuck' and condition::jsonb ->> 'stream' is null))"))
                 .as("rows that the previous release would fail on or misread")
                 .isZero();
     }

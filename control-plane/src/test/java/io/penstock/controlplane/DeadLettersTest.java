@@ -41,15 +41,30 @@ class DeadLettersTest extends ApiTest {
     @Test
     void typedFieldsAreMetadataInTheBrokerAndSurviveAPatchOfTheMetadata() throws IOException {
         patch(Map.of("dead_letter_subject", "dead.b"));
+        String managed = "penstock.dead_letter_subject penstock.key_token max_deliver metadata";
         Answer cleared = patch(Collections.singletonMap("metadata", null));
         assertThat(cleared.text("key_token")).isEqualTo("2");
         assertThat(cleared.body().has("metadata")).isFalse();
         assertThat(storedMetadata())
-                .isEqualTo(Map.of("penstock.key_token", "2", "penstock.dead_letter_subject", "dead.b"));
+                .isEqualTo(Map.of(
+                        "penstock.key_token",
+                        "2",
+                        "penstock.dead_letter_subject",
+                        "dead.b",
+                        "penstock.managed_fields",
+                        managed));
         patch(Collections.singletonMap("dead_letter_subject", null));
-        assertThat(storedMetadata()).isEqualTo(Map.of("penstock.key_token", "2"));
+        assertThat(storedMetadata()).isEqualTo(Map.of("penstock.key_token", "2", "penstock.managed_fields", managed));
         assertThat(patch(Map.of("metadata", Map.of("penstock.key_token", "1"))).text("detail"))
                 .contains("set key_token instead");
+    }
+
+    @Test
+    void anOlderNodeGetsTheChangeWithoutManagedFields() {
+        broker.upgraded(tenant.account(), false);
+        Answer made = setUp("a", Map.of());
+        assertThat(made.text("consumer.dead_letter_subject")).isEqualTo("dead.S.a");
+        assertThat(made.body().at("/consumer/managed_fields")).hasToString("[]");
     }
 
     @Test

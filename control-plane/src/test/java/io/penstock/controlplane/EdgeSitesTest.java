@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.monitoring.history.Sampler;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.QuickProfile;
@@ -22,6 +23,13 @@ import org.junit.jupiter.api.Test;
 class EdgeSitesTest extends ApiTest {
     private static Answer add(ApiClient api, Tenant tenant, String name) {
         return api.post(tenant.accountPath() + "/edge-sites", Map.of("name", name));
+    }
+
+    private String scraped(Tenant tenant, ApiClient api) {
+        bean(Sampler.class).sampleNow(tenant.account());
+        return api.get("/v1/projects/" + tenant.project() + "/openmetrics")
+                .raw()
+                .body();
     }
 
     @Test
@@ -82,10 +90,15 @@ class EdgeSitesTest extends ApiTest {
             assertThat(api.get(path + "/status").text("links.0.credential.user_id"))
                     .isEqualTo(site.text("user_id"));
         }
+        assertThat(scraped(tenant, api)).contains("site=\"Shop\"} 1.0");
+        assertThat(scraped(tenant, ApiClient.withToken(base, tenant.token("developer", "accounts:read"))))
+                .contains("account_sampled")
+                .doesNotContain("Shop");
         nodes.disconnect(tenant.account());
         Answer status = api.get(path + "/status");
         assertThat(List.of(status.text("state"), status.text("reconnects"), status.text("collections.0.stream")))
                 .containsExactly("disconnected", "1", "SALES");
+        assertThat(scraped(tenant, api)).contains("site=\"Shop\"} 0.0");
 
         assertThat(api.delete(user, "If-Match", "*").code()).isEqualTo("has_dependents");
         assertThat(api.delete(path + "?remove_sources=true", "If-Match", "*").status())

@@ -1,6 +1,7 @@
 package io.penstock.controlplane;
 
 import static io.penstock.controlplane.testing.RealClient.until;
+import static io.penstock.controlplane.testing.SampleOf.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -137,6 +138,68 @@ class RealConsumersTest extends ApiTest {
                         .at("/priority_groups_state/0/pinned_client_id")
                         .isNull())
                 .isTrue();
+    }
+
+    @Test
+    void settingsSurviveADeclarationUntilTheyAreReleased() {
+        declare("create", 10);
+        api.post(worker + "/actions/set-up-dead-letters", Map.of());
+        patch(worker, "ack_wait:'2m',key_token:2,hold:'15m',nak_delay:['1s','90s']");
+        String etag = api.get(worker).text("etag");
+        for (String action : List.of("create", "update", "")) {
+            declare(action, 10);
+            assertThat(api.get(worker).text("etag")).as(action).isEqualTo(etag);
+        }
+        declare("", 20);
+        Answer kept = api.get(worker);
+        assertThat(Stream.of("ack_wait", "hold", "nak_delay.1", "max_ack_pending")
+                        .map(kept::text))
+                .containsExactly("2m", "15m", "1m30s", "20");
+        assertThat(kept.body().path("metadata").toString()).doesNotContain("penstock");
+        assertThat(kept.body().path("managed_fields"))
+                .map(JsonNode::asText)
+                .containsExactly("ack_wait", "dead_letter_subject", "hold", "key_token", "max_deliver", "nak_delay");
+
+        assertThat(patch(worker, "hold:null,metadata:null").body().fieldNames())
+                .toIterable()
+                .contains("nak_delay")
+                .doesNotContain("hold");
+        patch(worker, "managed_fields:[' Max_Deliver ']");
+        declare("", 20);
+        assertThat(Stream.of("ack_wait", "max_deliver").map(api.get(worker)::text))
+                .containsExactly("30s", "5");
+
+        for (String wrong : List.of("hold:'25h'", "nak_delay:['-1s']", "managed_fields:['ack_policy']")) {
+            assertThat(patch(worker, wrong).text("invalid_parameters.0.field"))
+                    .isEqualTo(wrong.substring(0, wrong.indexOf(':')));
+        }
+    }
+
+    @Test
+    void aStreamKeepsItsManagedLimitUntilItIsReleased() {
+        String declared =
+                json("name:'JOBS',subjects:['jobs.>'],max_msg_size:99").toString();
+        patch(stream, "max_msgs:7,metadata:null");
+        client.ask("$JS.API.STREAM.UPDATE.JOBS", declared);
+        assertThat(Stream.of("max_msgs", "max_msg_size").map(api.get(stream)::text))
+                .containsExactly("7", "99");
+        assertThat(patch(stream + "?dry_run=true", "managed_fields:[]").text("changes.0.field"))
+                .isEqualTo("managed_fields");
+        patch(stream, "managed_fields:[]");
+        client.ask("$JS.API.STREAM.UPDATE.JOBS", declared);
+        assertThat(api.get(stream).text("max_msgs")).isEqualTo("-1");
+    }
+
+    private Answer patch(String path, String fields) {
+        return api.patch(path, json(fields), "If-Match", "*");
+    }
+
+    private void declare(String action, int maxAckPending) {
+        JsonNode request = json(
+                "stream_name:'JOBS',action:'%s',config:{durable_name:'worker',ack_policy:'explicit',max_ack_pending:%d}"
+                        .formatted(action, maxAckPending));
+        JsonNode answer = client.ask("$JS.API.CONSUMER.CREATE.JOBS.worker", request.toString());
+        assertThat(answer.has("config")).as("%s", answer).isTrue();
     }
 
     private void terminate(String subject) throws InterruptedException {

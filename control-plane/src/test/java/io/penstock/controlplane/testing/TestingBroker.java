@@ -133,6 +133,9 @@ public class TestingBroker implements Broker, Messaging {
         ObjectNode body = parse(payload);
         ObjectNode answer = json.createObjectNode();
         try {
+            if (onOlderNodes.contains(account) && body.at("/config/metadata").has("penstock.managed_fields")) {
+                throw new Refusal(400, 10012, "consumer metadata \"penstock.managed_fields\" is not known");
+            }
             answer(account, parts, body, answer);
             if (lateAnswers > 0 && subject.contains(".CREATE.")) {
                 lateAnswers--;

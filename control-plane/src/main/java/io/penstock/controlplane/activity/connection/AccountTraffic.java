@@ -32,6 +32,7 @@ public class AccountTraffic {
             long outMessages,
             long outBytes,
             long slowConsumers,
+            long unroutedMessages,
             Instant since) {}
 
     /** A node that has never loaded the account is in neither list. */
@@ -69,6 +70,7 @@ public class AccountTraffic {
                 data.path("out_messages").asLong(),
                 data.path("out_bytes").asLong(),
                 data.path("slow_consumers").asLong(),
+                data.path("unrouted_messages").asLong(),
                 Instant.parse(data.path("since").asText()));
     }
 }

@@ -13,12 +13,14 @@ public class EdgeSiteStates {
     private final Tenancy tenancy;
     private final EdgeSiteRepository sites;
     private final SiteLinks links;
+    private final LinkRecords records;
     private final Clock clock;
 
-    EdgeSiteStates(Tenancy tenancy, EdgeSiteRepository sites, SiteLinks links, Clock clock) {
+    EdgeSiteStates(Tenancy tenancy, EdgeSiteRepository sites, SiteLinks links, LinkRecords records, Clock clock) {
         this.tenancy = tenancy;
         this.sites = sites;
         this.links = links;
+        this.records = records;
         this.clock = clock;
     }
 
@@ -40,6 +42,11 @@ public class EdgeSiteStates {
     /** Runs in its caller's transaction. */
     public boolean any(String accountId) {
         return sites.count("accountId", accountId) > 0;
+    }
+
+    /** By name, whether each site had a link when it was last read. Asks no node, and runs in its caller's transaction. */
+    public Map<String, Boolean> lastSeenConnected(String accountId) {
+        return records.connected(accountId);
     }
 
     /** Throws a problem when the account has sites and no node answers. */

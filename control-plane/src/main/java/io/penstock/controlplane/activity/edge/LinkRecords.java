@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Stores the sites' links, so that their reconnects outlast a node. Runs in its caller's transaction. */
 @ApplicationScoped
@@ -33,6 +34,17 @@ class LinkRecords {
         Map<String, LinkHistory> histories = new HashMap<>();
         siteIds.forEach(site -> histories.put(site, new LinkHistory(links.getOrDefault(site, List.of()))));
         return histories;
+    }
+
+    Map<String, Boolean> connected(String accountId) {
+        return sql
+                .list(
+                        "select name, exists (select 1 from edge_link where site_id = site.id and ended_at is null)"
+                                + " from edge_site site where account_id = ?1",
+                        row -> Map.entry(row.getString(1), row.getBoolean(2)),
+                        accountId)
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Boolean::logicalAnd));
     }
 
     /** Writes what differs; nothing for a site that was deleted meanwhile. */

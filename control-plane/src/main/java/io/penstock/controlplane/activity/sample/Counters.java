@@ -10,8 +10,10 @@ import java.util.Map;
  *
  * @param messages a stream's last sequence, or a consumer's deliveries
  * @param countedSince when the leader began to count acks and redeliveries; null when they were not read
+ * @param figures by {@link StatusFigure}; null in a snapshot of an earlier release
  */
-public record Counters(Instant created, long messages, Instant countedSince, long acks, long redeliveries) {
+public record Counters(
+        Instant created, long messages, Instant countedSince, long acks, long redeliveries, Map<String, Long> figures) {
 
     /** By {@link SeriesKey#text}. */
     static Map<String, Counters> of(Sample sample) {
@@ -19,7 +21,10 @@ public record Counters(Instant created, long messages, Instant countedSince, lon
         for (StreamSample stream : sample.streams()) {
             if (stream.hasState()) {
                 long last = stream.info().lastSeq();
-                all.put(stream.name(), new Counters(instant(stream.info().created()), last, null, 0, 0));
+                all.put(
+                        stream.name(),
+                        new Counters(
+                                instant(stream.info().created()), last, null, 0, 0, StatusFigure.of(stream.status())));
             }
             for (ConsumerSample consumer : stream.consumers()) {
                 JsonNode status = consumer.status();
@@ -32,7 +37,8 @@ public record Counters(Instant created, long messages, Instant countedSince, lon
                                 delivered,
                                 BrokerTimes.of(status.path("counted_since")).orElse(null),
                                 status.path("acks").asLong(),
-                                status.path("redeliveries").asLong()));
+                                status.path("redeliveries").asLong(),
+                                StatusFigure.of(status)));
             }
         }
         return all;

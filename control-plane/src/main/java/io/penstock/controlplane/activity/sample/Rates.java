@@ -45,7 +45,8 @@ public record Rates(Double messages, Double acks, Double redeliveries) {
         if (now.created().isBefore(earlier)) {
             return null;
         }
-        return new Counters(now.created(), held == null ? 0 : now.messages() - held, now.countedSince(), 0, 0);
+        return new Counters(
+                now.created(), held == null ? 0 : now.messages() - held, now.countedSince(), 0, 0, Map.of());
     }
 
     private static Double rate(long grown, double seconds) {

@@ -135,7 +135,13 @@ public class SampleReader {
                             node.since(),
                             node.connections(),
                             node.leafLinks(),
-                            new Traffic.Counts(node.inMessages(), node.inBytes(), node.outMessages(), node.outBytes())))
+                            new Traffic.Counts(
+                                    node.inMessages(),
+                                    node.inBytes(),
+                                    node.outMessages(),
+                                    node.outBytes(),
+                                    node.unroutedMessages(),
+                                    node.slowConsumers())))
                     .toList();
             return Optional.of(new Traffic(nodes, reading.missingNodes().isEmpty()));
         } catch (ProblemException unanswered) {

@@ -18,19 +18,28 @@ public record Traffic(List<Node> nodes, boolean complete) {
     public record Node(String id, Instant since, long connections, long leafLinks, Counts counts) {}
 
     /** "In" is what clients and leaf links published. */
-    public record Counts(long messagesIn, long bytesIn, long messagesOut, long bytesOut) {
-        public static final Counts ZERO = new Counts(0, 0, 0, 0);
+    public record Counts(
+            long messagesIn, long bytesIn, long messagesOut, long bytesOut, long unrouted, long slowConsumers) {
+        public static final Counts ZERO = new Counts(0, 0, 0, 0, 0, 0);
 
         Counts plus(Counts other) {
             return new Counts(
                     messagesIn + other.messagesIn,
                     bytesIn + other.bytesIn,
                     messagesOut + other.messagesOut,
-                    bytesOut + other.bytesOut);
+                    bytesOut + other.bytesOut,
+                    unrouted + other.unrouted,
+                    slowConsumers + other.slowConsumers);
         }
 
         Counts minus(Counts other) {
-            return plus(new Counts(-other.messagesIn, -other.bytesIn, -other.messagesOut, -other.bytesOut));
+            return plus(new Counts(
+                    -other.messagesIn,
+                    -other.bytesIn,
+                    -other.messagesOut,
+                    -other.bytesOut,
+                    -other.unrouted,
+                    -other.slowConsumers));
         }
 
         boolean anyNegative() {
@@ -40,6 +49,10 @@ public record Traffic(List<Node> nodes, boolean complete) {
 
     public long connections() {
         return nodes.stream().mapToLong(Node::connections).sum();
+    }
+
+    public Counts sum() {
+        return nodes.stream().map(Node::counts).reduce(Counts.ZERO, Counts::plus);
     }
 
     public long leafLinks() {

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The codecs of stream, consumer and bucket configurations. Their fields come from the API document. */
 public final class Configs {
@@ -16,6 +17,8 @@ public final class Configs {
     public static final ConfigCodec CONSUMER;
     public static final ConfigCodec KV_BUCKET;
     public static final ConfigCodec OBJECT_BUCKET;
+    public static final ManagedFields STREAM_MANAGED;
+    public static final ManagedFields CONSUMER_MANAGED;
 
     static {
         JsonNode document = readDocument();
@@ -25,6 +28,8 @@ public final class Configs {
         Map<String, Kind> consumer = settings(document, "ConsumerCreate");
         consumer.put("durable_name", new Kind.Text(List.of()));
         CONSUMER = new ConfigCodec(consumer);
+        STREAM_MANAGED = managed(document, "StreamCreate");
+        CONSUMER_MANAGED = managed(document, "ConsumerCreate");
     }
 
     private Configs() {}
@@ -35,6 +40,18 @@ public final class Configs {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    /** A declaration cannot change a fixed field, a pause or the deletion protection, so those are never managed. */
+    private static ManagedFields managed(JsonNode document, String schema) {
+        return new ManagedFields(document.requiredAt("/components/schemas/" + schema + "/properties")
+                .propertyStream()
+                .filter(field ->
+                        !"never".equals(field.getValue().path("x-change").asText()))
+                .map(Map.Entry::getKey)
+                .filter(name -> !List.of(ManagedFields.FIELD, "pause_until", "deletion_protection")
+                        .contains(name))
+                .collect(Collectors.toSet()));
     }
 
     private static Map<String, Kind> settings(JsonNode document, String schema) {

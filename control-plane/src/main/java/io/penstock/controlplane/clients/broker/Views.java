@@ -61,7 +61,7 @@ public final class Views {
     }
 
     public static ObjectNode streamConfig(JsonNode config) {
-        return Configs.STREAM.toApi(ArchiveSetting.asFields(MetadataFlag.hidden(config)));
+        return Configs.STREAM.toApi(ArchiveSetting.asFields(MetadataFlag.hidden(ManagedFields.asField(config))));
     }
 
     public static ObjectNode consumer(String accountId, ConsumerInfo info) {
@@ -101,7 +101,7 @@ public final class Views {
     }
 
     public static ObjectNode consumerConfig(JsonNode config) {
-        return Configs.CONSUMER.toApi(ConsumerMetadata.asFields(config));
+        return Configs.CONSUMER.toApi(ConsumerMetadata.asFields(ManagedFields.asField(config)));
     }
 
     /** Of a stream with our own setting. */
@@ -121,6 +121,10 @@ public final class Views {
         TreeMap<String, JsonNode> fields = new TreeMap<>();
         before.properties().forEach(entry -> fields.put(entry.getKey(), entry.getValue()));
         after.properties().forEach(entry -> fields.put(entry.getKey(), entry.getValue()));
+        // Every changed field becomes managed, so only a release is a change of its own.
+        if (!ManagedFields.releases(before, after)) {
+            fields.remove(ManagedFields.FIELD);
+        }
         for (String field : fields.keySet()) {
             if (!Objects.equals(before.get(field), after.get(field))) {
                 ObjectNode change = out.addObject();

@@ -8,6 +8,7 @@ import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.web.Names;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Changes of consumers and what they would do. */
 @ApplicationScoped
@@ -75,7 +77,8 @@ public class Consumers {
                     "known",
                     "a consumer is durable unless inactive_threshold is set");
         }
-        ObjectNode given = ConsumerMetadata.asMetadata(ConfigCodec.merge(NODES.objectNode(), fields(body)));
+        ObjectNode set = ConfigCodec.merge(NODES.objectNode(), fields(body));
+        ObjectNode given = Configs.CONSUMER_MANAGED.apply(ConsumerMetadata.asMetadata(set), set);
         JsonNode name = given.path("name");
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalid("name", "pattern", Names.BROKER_RULE);
@@ -254,7 +257,20 @@ public class Consumers {
     /** The configuration that the broker would store, or its refusal. */
     private ObjectNode check(String account, String stream, ObjectNode config, String action) {
         String api = "CONSUMER." + stream + "." + config.path("name").asText();
-        return jetStream.check(account, api, request(stream, config, action)).deepCopy();
+        return send(config, sent -> jetStream.check(account, api, request(stream, sent, action)))
+                .deepCopy();
+    }
+
+    /** During an upgrade the broker refuses managed fields. The change is then made without them. */
+    private static JsonNode send(ObjectNode config, Function<ObjectNode, JsonNode> call) {
+        try {
+            return call.apply(config);
+        } catch (ProblemException refused) {
+            if (!ManagedFields.isRefused(refused)) {
+                throw refused;
+            }
+            return call.apply(ManagedFields.without(config));
+        }
     }
 
     private static ObjectNode request(String stream, ObjectNode config, String action) {
@@ -267,13 +283,13 @@ public class Consumers {
     private ConsumerInfo change(
             String account, String stream, ObjectNode config, String action, Map<String, ?> details) {
         String name = config.path("name").asText();
-        ObjectNode body = request(stream, config, action);
+        String api = "CONSUMER.CREATE." + stream + "." + name;
         return new ConsumerInfo(audit.around(
                 account,
                 "consumer." + action + "d",
                 path(account, stream, name),
                 details,
-                () -> jetStream.ensure(account, "CONSUMER.CREATE." + stream + "." + name, body)));
+                () -> send(config, sent -> jetStream.ensure(account, api, request(stream, sent, action)))));
     }
 
     private void requireFree(String account, String stream, String name, Optional<Instant> earlier) {
@@ -302,7 +318,7 @@ public class Consumers {
         ObjectNode out = ConsumerMetadata.asMetadata(ConfigCodec.merge(ConsumerMetadata.asFields(config), patch));
         out.set("name", current.json().path("name"));
         replaceFilter(out, patch);
-        return out;
+        return Configs.CONSUMER_MANAGED.apply(ManagedFields.keep(config, out), patch);
     }
 
     /** The two filter fields are one setting: a patch that names either replaces both, and an empty value is no filter. */

@@ -29,6 +29,9 @@ public class AdvisorStateEntity extends TenantEntity {
     /** JSON list of {@link Review.Entry}. */
     public String findings;
 
-    /** As {@link #findings}, for the kinds that are {@linkplain FindingKind#isIncident stored apart}. */
+    /** As {@link #findings}, for the kinds that are {@linkplain FindingKind#isNew stored apart}. */
+    public String newFindings;
+
+    /** More findings, which only release 0.3.0 writes here. */
     public String incidents;
 }

@@ -51,7 +51,7 @@ public class AdvisorStates {
     }
 
     List<Review.Entry> entries(AdvisorStateEntity row) {
-        return Stream.of(row.findings, row.incidents)
+        return Stream.of(row.findings, row.incidents, row.newFindings)
                 .flatMap(stored -> Stream.of(json.read(stored, Review.Entry[].class)))
                 .sorted(Review.WORST_FIRST)
                 .toList();
@@ -62,12 +62,13 @@ public class AdvisorStates {
     }
 
     void store(AdvisorStateEntity row, Review review) {
-        Map<Boolean, List<Review.Entry>> byIncident = review.entries().stream()
+        Map<Boolean, List<Review.Entry>> byNew = review.entries().stream()
                 .limit(MAX_FINDINGS)
                 .collect(Collectors.partitioningBy(
-                        entry -> entry.finding().kind().isIncident()));
-        row.findings = json.write(byIncident.get(false));
-        row.incidents = json.write(byIncident.get(true));
+                        entry -> entry.finding().kind().isNew()));
+        row.findings = json.write(byNew.get(false));
+        row.incidents = "[]";
+        row.newFindings = json.write(byNew.get(true));
         row.trends = json.write(review.memory());
     }
 

@@ -2,9 +2,12 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
+import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.platform.web.Durations;
@@ -31,6 +34,10 @@ final class ConsumerRules {
             .mapToObj(Duration::ofSeconds)
             .toList();
 
+    private static final List<Duration> HOLDS =
+            List.of(Duration.ofMinutes(15), Duration.ofHours(1), Duration.ofHours(6), Duration.ofDays(1));
+    private static final List<String> NAK_DELAYS = List.of("1s", "10s", "1m");
+
     private final Instant now;
     private final Thresholds thresholds;
     private final StreamSample stream;
@@ -43,12 +50,15 @@ final class ConsumerRules {
         this.thresholds = thresholds;
         this.stream = stream;
         this.consumer = consumer;
-        this.config = consumer.info().config();
+        this.config = ConsumerMetadata.asFields(consumer.info().config());
         this.target = Target.ofConsumer(stream.name(), consumer.name());
     }
 
     void check(Trends trends, Verdicts verdicts) {
-        abandoned().ifPresent(verdicts::found);
+        abandoned().or(this::stuck).ifPresent(verdicts::found);
+        if (consumer.lag().isEmpty()) {
+            verdicts.undecided(FindingKind.CONSUMER_STUCK, target, basis());
+        }
         if (List.of("explicit", "all").contains(config.path("ack_policy").asText())) {
             retries(trends, verdicts);
             unboundedOrLost().ifPresent(verdicts::found);
@@ -57,8 +67,13 @@ final class ConsumerRules {
 
     private void retries(Trends trends, Verdicts verdicts) {
         JsonNode status = consumer.status();
-        Object waits = List.of(consumer.info().created(), config.path("ack_wait"), config.path("backoff"));
-        Object limits = List.of(waits, maxDeliver(), hasDeadLetters(), config.path("pause_until"));
+        Object waits = List.of(consumer.info().created(), config.path("ack_wait"), config.path("backoff"), hold());
+        Object limits = List.of(
+                waits,
+                maxDeliver(),
+                hasDeadLetters(),
+                config.path("pause_until"),
+                config.path(ConsumerMetadata.NAK_DELAY));
         Trends.Counter late = new Trends.Counter("timeouts", target, waits);
         Trends.Counter again = new Trends.Counter("redeliveries", target, limits);
         Trends.Counter acks = new Trends.Counter("acks", target, limits);
@@ -87,24 +102,68 @@ final class ConsumerRules {
     private Optional<Finding> ackWait(long timeouts) {
         JsonNode latency = consumer.status().path("ack_latency");
         Duration p99 = Duration.ofNanos(latency.path("p99").asLong());
-        Duration wait = Duration.ofNanos(
-                config.at("/backoff/0").asLong(config.path("ack_wait").asLong()));
+        boolean held = hold().isPositive();
+        String setting = held ? ConsumerMetadata.HOLD : "ack_wait";
+        Duration wait = held
+                ? hold()
+                : Duration.ofNanos(
+                        config.at("/backoff/0").asLong(config.path("ack_wait").asLong()));
         if (timeouts == 0 || latency.path("count").asLong() < FEWEST_ACKS || p99.compareTo(wait) <= 0) {
             return Optional.empty();
         }
+        List<Fix> fixes = new ArrayList<>();
+        if (!held) {
+            fixes.add(longerWait(wait, p99.multipliedBy(2)));
+        }
+        longerHold(p99.multipliedBy(2)).ifPresent(fixes::add);
         return finding(
                 FindingKind.ACK_WAIT_TOO_SHORT,
                 Severity.WARNING,
-                "ack_wait is shorter than the work takes",
+                setting + " is shorter than the work takes",
                 "One ack in a hundred takes %s or longer, but a message comes again after %s. Workers handle messages twice."
                         .formatted(Figures.span(p99), Figures.span(wait)),
                 List.of(
-                        Evidence.span("ack_wait", wait),
+                        Evidence.span(setting, wait),
                         Evidence.span("p99 of ack latency", p99),
                         Evidence.count("Acks measured", latency.path("count").asLong()),
                         Evidence.count("Timeouts in " + Figures.span(thresholds.window()), timeouts)),
                 "For long jobs, workers can send in-progress acks instead, or fetch smaller batches.",
-                List.of(longerWait(wait, p99.multipliedBy(2))));
+                fixes);
+    }
+
+    private Optional<Fix> longerHold(Duration least) {
+        if (!"explicit".equals(config.path("ack_policy").asText())) {
+            return Optional.empty();
+        }
+        return HOLDS.stream()
+                .filter(one -> one.compareTo(least) >= 0)
+                .findFirst()
+                .map(next -> new Fix(
+                        "hold_messages",
+                        Fix.Action.UPDATE_CONSUMER,
+                        "Hold messages for up to " + Figures.span(next),
+                        "A connected worker keeps its message that long. The messages of a worker that dies come again at once.",
+                        List.of(new Fix.Change(
+                                ConsumerMetadata.HOLD,
+                                hold().isZero() ? "none" : Spans.text(hold()),
+                                Spans.text(next))),
+                        Fix.newBody().put(ConsumerMetadata.HOLD, Spans.text(next))));
+    }
+
+    private Duration hold() {
+        return Duration.ofNanos(config.path(ConsumerMetadata.HOLD).asLong());
+    }
+
+    private static Fix nakDelays() {
+        ObjectNode body = Fix.newBody();
+        NAK_DELAYS.forEach(body.putArray(ConsumerMetadata.NAK_DELAY)::add);
+        return new Fix(
+                "delay_naks",
+                Fix.Action.UPDATE_CONSUMER,
+                "Delay retries after a nak",
+                "A message waits longer after each nak, unless the worker names a delay. It counts towards max_ack_pending while it waits.",
+                List.of(new Fix.Change(ConsumerMetadata.NAK_DELAY, "none", String.join(" ", NAK_DELAYS))),
+                body);
     }
 
     private Fix longerWait(Duration wait, Duration least) {
@@ -145,6 +204,9 @@ final class ConsumerRules {
             fixes.add(deadLetters(maxDeliver() > 0 ? Math.min(maxDeliver(), usualDeliveries()) : usualDeliveries()));
         }
         pause().ifPresent(fixes::add);
+        if (consumer.status().path("naks").asLong() > 0 && !config.has(ConsumerMetadata.NAK_DELAY)) {
+            fixes.add(nakDelays());
+        }
         return finding(
                 FindingKind.REDELIVERY_STORM,
                 Severity.WARNING,
@@ -275,6 +337,30 @@ final class ConsumerRules {
                         "The consumer is deleted, and with it the messages that no other consumer needs. This cannot be undone.",
                         List.of(),
                         Fix.newBody())));
+    }
+
+    /** Refused dead letters have their own finding. A worker that is within its hold is not stuck. */
+    private Optional<Finding> stuck() {
+        Health health = ConsumerHealth.of(consumer, now);
+        Duration lag = consumer.lag().orElse(Duration.ZERO);
+        Duration patience = thresholds.window().plus(consumer.info().numAckPending() > 0 ? hold() : Duration.ZERO);
+        boolean acking = Facts.time(consumer.info().lastAck())
+                .filter(now.minus(patience)::isBefore)
+                .isPresent();
+        if (health.state() != Health.State.FAULT
+                || "dead_letter_refused".equals(health.reason())
+                || acking
+                || lag.compareTo(patience) < 0) {
+            return Optional.empty();
+        }
+        return finding(
+                FindingKind.CONSUMER_STUCK,
+                Severity.WARNING,
+                "The consumer is stuck",
+                health.message() + ". Its oldest message has waited " + Figures.span(lag) + ".",
+                List.of(Evidence.span("Lag", lag), Evidence.count("Messages waiting", consumer.lagMessages())),
+                "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.",
+                List.of());
     }
 
     private long maxDeliver() {

@@ -26,6 +26,7 @@ record Facts(
         SampleIndex index,
         boolean production,
         int mostReplicas,
+        long connectionLimit,
         List<Credential> credentials,
         Optional<Set<String>> connectedKeys,
         Optional<List<EdgeSiteStates.State>> sites,

@@ -12,7 +12,9 @@ import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
 import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.provisioning.credential.UserEntity;
 import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
+import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.penstock.support.problem.ProblemException;
@@ -33,6 +35,7 @@ class FactsReader {
     private final Tenancy tenancy;
     private final EntityManager database;
     private final AccountRepository accounts;
+    private final AccountViews views;
     private final ProjectRepository projects;
     private final DefaultReplicas replicas;
     private final AdvisorStates states;
@@ -48,6 +51,7 @@ class FactsReader {
             Tenancy tenancy,
             EntityManager database,
             AccountRepository accounts,
+            AccountViews views,
             ProjectRepository projects,
             DefaultReplicas replicas,
             AdvisorStates states,
@@ -61,6 +65,7 @@ class FactsReader {
         this.tenancy = tenancy;
         this.database = database;
         this.accounts = accounts;
+        this.views = views;
         this.projects = projects;
         this.replicas = replicas;
         this.states = states;
@@ -77,6 +82,7 @@ class FactsReader {
             boolean anySite,
             List<ConnectorRows.Health> connectors,
             boolean production,
+            long connectionLimit,
             List<Facts.Credential> credentials,
             List<ScheduleOutcomes.Run> snapshotRuns,
             boolean anyQuiet) {}
@@ -94,6 +100,7 @@ class FactsReader {
                 new SampleIndex(sample),
                 rows.production(),
                 replicas.most(),
+                rows.connectionLimit(),
                 rows.credentials(),
                 keys,
                 rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
@@ -111,11 +118,12 @@ class FactsReader {
         Instant quietSince = sample.time().minus(thresholds.unusedAfter().dividedBy(2));
         List<Facts.Credential> credentials =
                 credentials(sample.accountId(), sample.time().minus(thresholds.expiringWithin()));
+        AccountEntity account = accounts.any(scope, sample.accountId());
         return new Rows(
                 sites.any(sample.accountId()),
                 connectors.health(scope, sample.accountId()),
-                projects.findById(accounts.any(scope, sample.accountId()).projectId)
-                        .isProduction(),
+                projects.findById(account.projectId).isProduction(),
+                views.limits(account).connections(),
                 credentials,
                 schedules.latest(scope, sample.accountId()),
                 credentials.stream()

@@ -30,7 +30,12 @@ public enum FindingKind {
     MQTT_MESSAGES_DROPPED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     MQTT_PUBLISHES_REFUSED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     MQTT_SESSIONS_FULL(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
-    MQTT_RETAINED_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
+    MQTT_RETAINED_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    RETENTION_NEAR(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    CONSUMER_STUCK(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    UNROUTED_MESSAGES(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    SLOW_CONSUMERS(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    CONNECTIONS_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -49,19 +54,8 @@ public enum FindingKind {
     }
 
     /** The previous release fails on reading these kinds, so they are stored apart from the others. */
-    public boolean isIncident() {
-        return this == DEAD_LETTERS_WAITING
-                || this == DEAD_LETTERS_REFUSED
-                || this == ORIGIN_STALLED
-                || this == CONNECTOR_STALLED
-                || this == EDGE_SITE_DISCONNECTED
-                || this == SNAPSHOT_FAILED
-                || this == ARCHIVE_FULL
-                || this == SCHEMA_VIOLATIONS
-                || this == MQTT_MESSAGES_DROPPED
-                || this == MQTT_PUBLISHES_REFUSED
-                || this == MQTT_SESSIONS_FULL
-                || this == MQTT_RETAINED_FULL;
+    public boolean isNew() {
+        return compareTo(RETENTION_NEAR) >= 0;
     }
 
     @JsonValue

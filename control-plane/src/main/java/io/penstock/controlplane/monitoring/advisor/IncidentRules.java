@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The findings on work that has stopped: dead letters, stalled origins and connectors, failed snapshots, a full archive and lost sites. Pure. */
 final class IncidentRules {
-    static final double NEARLY_FULL = 0.9;
+    private static final double NEARLY_FULL = 0.9;
 
     private final Facts facts;
     private final Duration outageAfter;
@@ -206,6 +206,25 @@ final class IncidentRules {
                     List.of(Evidence.bytes("Archived", used), Evidence.bytes("Limit", limit)),
                     "Raise the account's archive limit under Settings, or lower a stream's max_age or max_bytes."));
         }
+    }
+
+    /** @param limit not positive if there is none */
+    static Optional<Finding> nearLimit(FindingKind kind, String what, long used, long limit, String advice) {
+        if (limit <= 0 || (double) used < NEARLY_FULL * (double) limit) {
+            return Optional.empty();
+        }
+        boolean full = used >= limit;
+        return Optional.of(new Finding(
+                kind,
+                full ? Severity.CRITICAL : Severity.WARNING,
+                Target.account(),
+                what + (full ? " are at their limit" : " are near their limit"),
+                "The account has " + Figures.count(used) + " of " + Figures.count(limit)
+                        + ". At the limit, new ones are refused.",
+                List.of(Evidence.count(what, used), Evidence.count("Limit", limit)),
+                advice,
+                List.of(),
+                ""));
     }
 
     private void site(EdgeSiteStates.State site, Verdicts verdicts) {

@@ -7,7 +7,6 @@ import io.penstock.controlplane.streams.mqtt.MqttDrops;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The findings on MQTT's limits, and on messages that the broker dropped or refused. Pure. */
 final class MqttRules {
@@ -69,7 +68,7 @@ final class MqttRules {
     }
 
     private static void limits(JsonNode counts, Verdicts verdicts) {
-        nearLimit(
+        IncidentRules.nearLimit(
                         FindingKind.MQTT_SESSIONS_FULL,
                         "MQTT sessions and shared groups",
                         counts.path("sessions").asLong()
@@ -78,32 +77,13 @@ final class MqttRules {
                         "Remove offline sessions on the MQTT page, and give each device a fixed client id."
                                 + " The limit is twice the account's limit of connections, up to 100,000.")
                 .ifPresent(verdicts::found);
-        nearLimit(
+        IncidentRules.nearLimit(
                         FindingKind.MQTT_RETAINED_FULL,
                         "Retained MQTT topics",
                         counts.at("/retained/messages").asLong(),
                         MqttStreams.MAX_RETAINED_TOPICS,
                         "Remove retained messages on the MQTT page, or publish them with an expiry.")
                 .ifPresent(verdicts::found);
-    }
-
-    /** @param limit 0 if the broker did not report one */
-    private static Optional<Finding> nearLimit(FindingKind kind, String what, long used, long limit, String advice) {
-        if (limit == 0 || (double) used < IncidentRules.NEARLY_FULL * (double) limit) {
-            return Optional.empty();
-        }
-        boolean full = used >= limit;
-        return Optional.of(new Finding(
-                kind,
-                full ? Severity.CRITICAL : Severity.WARNING,
-                Target.account(),
-                what + (full ? " are at their limit" : " are near their limit"),
-                "The account has " + Figures.count(used) + " of " + Figures.count(limit)
-                        + ". At the limit, new ones are refused.",
-                List.of(Evidence.count(what, used), Evidence.count("Limit", limit)),
-                advice,
-                List.of(),
-                ""));
     }
 
     private static String total(List<Evidence> counts) {

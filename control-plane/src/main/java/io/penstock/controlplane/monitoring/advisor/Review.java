@@ -56,11 +56,15 @@ public record Review(List<Entry> entries, Memory memory) {
                 SchemaRules.check(stream, thresholds, trends, verdicts);
                 stream.consumers().stream()
                         .filter(one -> one.info().isDurable())
+                        .forEach(one -> RetentionRules.check(facts.now(), stream, one, trends, verdicts));
+                stream.consumers().stream()
+                        .filter(one -> one.info().isDurable())
                         .filter(consumer -> !facts.belongsToConnector(consumer))
                         .forEach(consumer ->
                                 new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));
             }
         }
+        TrafficRules.check(facts, thresholds, trends, verdicts);
         MqttRules.check(facts, thresholds, trends, verdicts);
         new IncidentRules(facts, thresholds).check(verdicts);
         AccessRules access = new AccessRules(facts, thresholds);

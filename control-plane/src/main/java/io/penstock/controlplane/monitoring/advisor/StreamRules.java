@@ -10,6 +10,7 @@ import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -60,7 +61,16 @@ final class StreamRules {
         Object limits = List.of(info.created(), info.config().path("discard"), bindingLimits());
         Trends.Counter dropped = new Trends.Counter("dropped", target, limits);
         Trends.Counter refused = new Trends.Counter("refused", target, limits);
+        Trends.Counter expired = new Trends.Counter("expired", target, List.of(info.created(), info.maxAgeNanos()));
         JsonNode status = stream.status();
+        if (status.isObject()) {
+            expiring(trends.observe(
+                            expired, status, status.path("expired_unread").asLong()))
+                    .ifPresent(verdicts::found);
+        } else {
+            trends.unread(expired);
+        }
+        // If the stream is also full, that finding replaces the one on expiry.
         if (status.isObject() && stream.consumersComplete()) {
             dropping(trends, dropped).ifPresent(verdicts::found);
         } else {
@@ -157,6 +167,30 @@ final class StreamRules {
                 withFill(Evidence.count("Dropped unread in " + Figures.span(thresholds.window()), recent)),
                 "More room only buys time if the consumer is slower than the publishers. The count includes messages outside a consumer's filter.",
                 keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
+    }
+
+    private Optional<Finding> expiring(long expired) {
+        if (expired == 0 || info.maxAgeNanos() <= 0) {
+            return Optional.empty();
+        }
+        Duration age = Duration.ofNanos(info.maxAgeNanos());
+        Duration next = age.multipliedBy(2);
+        String window = Figures.span(thresholds.window());
+        return Optional.of(finding(
+                FindingKind.DROPPING_UNREAD,
+                Severity.CRITICAL,
+                "Unread messages are expiring",
+                "In the last %s, max_age removed %s that a consumer had not received or acknowledged."
+                        .formatted(window, Figures.count(expired, "message")),
+                List.of(Evidence.count("Expired unread in " + window, expired), Evidence.span("max_age", age)),
+                "Add workers to the consumer that is behind, or delete it if nobody needs it.",
+                List.of(new Fix(
+                        "raise_max_age",
+                        Fix.Action.UPDATE_STREAM,
+                        "Raise max_age to " + Figures.span(next),
+                        "The stream keeps messages twice as long and needs more storage. Lost messages do not come back.",
+                        List.of(new Fix.Change("max_age", Spans.text(age), Spans.text(next))),
+                        Fix.newBody().put("max_age", Spans.text(next))))));
     }
 
     /** How many sequences before the stream's first one the consumer never got. */

@@ -85,9 +85,36 @@ final class Trends {
         return steps.stream().mapToLong(Step::amount).sum();
     }
 
+    /**
+     * Notes a level, and returns its change per second over about the last {@code span}. Its steps hold earlier levels. The
+     * result is zero until the level has been watched for a tenth of the span.
+     */
+    double slope(Counter counter, long level, Duration span) {
+        Mark mark = before.get(counter.key());
+        List<Step> levels =
+                new ArrayList<>(mark != null && mark.settings() == hash(counter) ? mark.steps() : List.of());
+        long gap = span.toMillis() / STEPS;
+        if (levels.isEmpty() || levels.getLast().from() <= now - gap) {
+            levels.add(new Step(now, now, level));
+        }
+        while (levels.size() > 1 && levels.get(1).from() <= now - span.toMillis()) {
+            levels.removeFirst();
+        }
+        after.put(counter.key(), new Mark(hash(counter), 0, level, levels));
+        Step first = levels.getFirst();
+        return now - first.from() < gap
+                ? 0
+                : 1000.0 * (double) (level - first.amount()) / (double) (now - first.from());
+    }
+
     /** The broker did not tell the counter. Its value at the next check must not pass for recent growth. */
     void unread(Counter counter) {
         allRead = false;
+        keep(counter);
+    }
+
+    /** Carries the counter's mark over to the next check. */
+    void keep(Counter counter) {
         if (before.containsKey(counter.key())) {
             after.put(counter.key(), before.get(counter.key()));
         }

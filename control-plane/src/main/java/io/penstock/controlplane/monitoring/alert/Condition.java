@@ -63,13 +63,15 @@ record Condition(
 
     static Condition read(String stored, StoredJson json) {
         ObjectNode fields = json.read(stored, ObjectNode.class);
-        return json.read(fields.has("whole") ? fields.get("whole").toString() : stored, Condition.class);
+        // Release 0.3.0 nests under "whole".
+        String nested = fields.has("full") ? "full" : "whole";
+        return json.read(fields.has(nested) ? fields.get(nested).toString() : stored, Condition.class);
     }
 
     /** A condition with kinds that the previous release cannot read is nested in one without them. */
     String stored(StoredJson json) {
         List<FindingKind> older =
-                findings.stream().filter(kind -> !kind.isIncident()).toList();
+                findings.stream().filter(kind -> !kind.isNew()).toList();
         if (older.equals(findings)) {
             return json.write(this);
         }
@@ -77,7 +79,7 @@ record Condition(
         return json.write(json.read(json.write(this), ObjectNode.class)
                 .putPOJO("findings", older)
                 .put("stream", older.isEmpty() ? "." : stream)
-                .putPOJO("whole", this));
+                .putPOJO("full", this));
     }
 
     /** The subjects for which the condition may hold now. */

@@ -6,6 +6,7 @@ import io.penstock.controlplane.activity.sample.Counters;
 import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.Snapshot;
 import io.penstock.controlplane.activity.sample.Snapshots;
+import io.penstock.controlplane.activity.sample.StatusFigure;
 import io.penstock.controlplane.activity.sample.StreamSummary;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
@@ -45,7 +46,12 @@ final class Exposition {
     }
 
     /** An overdue sample gives no figures, so that an outage is a gap in Prometheus too. */
-    void add(String accountId, String accountName, Optional<StoredSample> stored, Instant now) {
+    void add(
+            String accountId,
+            String accountName,
+            Optional<StoredSample> stored,
+            Map<String, Boolean> sites,
+            Instant now) {
         Labels account = Labels.of("account", accountName, "account_id", accountId);
         Optional<Snapshot> current =
                 stored.filter(sample -> !now.isAfter(sample.continuesUntil())).map(StoredSample::snapshot);
@@ -54,6 +60,8 @@ final class Exposition {
             double age = Snapshots.seconds(Duration.between(snapshot.time(), now));
             gauge("account_sample_age_seconds", "Age of the sample.", account, Math.max(0, age));
             account(account, snapshot);
+            sites.forEach((site, up) ->
+                    gauge("edge_site_connected", "1 if the site has a link.", account.add("site", site), up ? 1 : 0));
             if (withStreams) {
                 streams(account, snapshot);
             }
@@ -85,6 +93,16 @@ final class Exposition {
                 "Delivered to clients.",
                 labels,
                 account.totals().bytesOut());
+        counter(
+                "account_unrouted_messages",
+                "Reached no subscriber and no stream.",
+                labels,
+                account.totals().unrouted());
+        counter(
+                "account_slow_consumers",
+                "Connections closed for reading too slowly.",
+                labels,
+                account.totals().slowConsumers());
         gauge("account_connections", "Open connections of clients.", labels, account.connections());
         gauge("account_storage_bytes", "File storage in use.", labels, account.storageBytes());
         gauge("account_memory_bytes", "Memory storage in use.", labels, account.memoryBytes());
@@ -107,7 +125,31 @@ final class Exposition {
             Counters counted = snapshot.counters().get(stream.name());
             if (counted != null) {
                 counter("stream_received_messages", "The last sequence.", labels, counted.messages());
+                streamStatus(labels, counted);
             }
+        }
+    }
+
+    private void streamStatus(Labels labels, Counters counted) {
+        counter("stream_discarded_messages", "Dropped to make room.", labels, StatusFigure.DISCARDED.in(counted));
+        counter(
+                "stream_expired_unread_messages",
+                "Expired before a consumer had finished them.",
+                labels,
+                StatusFigure.EXPIRED_UNREAD.in(counted));
+        counter(
+                "stream_refused_messages",
+                "Refused without a reply to the publisher.",
+                labels,
+                StatusFigure.REFUSED.in(counted));
+        gauge("stream_mirror_lag_messages", "Messages not yet copied.", labels, StatusFigure.MIRROR_LAG.in(counted));
+        Long nanos = StatusFigure.MIRROR_LAG_NANOS.in(counted);
+        if (nanos != null) {
+            gauge(
+                    "stream_mirror_lag_seconds",
+                    "Time since the copy was complete.",
+                    labels,
+                    Snapshots.seconds(Duration.ofNanos(nanos)));
         }
     }
 
@@ -134,6 +176,12 @@ final class Exposition {
             gauge("consumer_health", "0 fault, 1 watch, 2 held, 3 steady.", labels, level(consumer.health()));
             Counters counted = snapshot.counters().get(consumer.key().text());
             counter("consumer_deliveries", "Deliveries, repeated ones included.", labels, counted.messages());
+            counter("consumer_dead_letters", "Dead letters stored.", labels, StatusFigure.DEAD_LETTERS.in(counted));
+            gauge(
+                    "consumer_waiting_dead_letters",
+                    "Dead letters not yet stored.",
+                    labels,
+                    StatusFigure.DEAD_LETTERS_WAITING.in(counted));
             if (counted.countedSince() != null) {
                 counter("consumer_acks", "Acknowledgements under the present leader.", labels, counted.acks());
                 counter(
@@ -163,7 +211,10 @@ final class Exposition {
         }
     }
 
-    private void counter(String name, String help, Labels labels, long value) {
+    private void counter(String name, String help, Labels labels, Long value) {
+        if (value == null) {
+            return;
+        }
         counters.computeIfAbsent(
                         name, _ -> CounterSnapshot.builder().name(PREFIX + name).help(help))
                 .dataPoint(new CounterSnapshot.CounterDataPointSnapshot((double) Math.max(0, value), labels, null, 0));

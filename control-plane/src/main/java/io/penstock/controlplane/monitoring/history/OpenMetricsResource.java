@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.history;
 
+import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
@@ -18,6 +19,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The latest samples of a project's accounts, for the tenant's Prometheus. A scrape asks nothing of the broker. */
@@ -31,6 +33,7 @@ public class OpenMetricsResource {
     private final AccountRepository accounts;
     private final SampleStore store;
     private final Samples samples;
+    private final EdgeSiteStates sites;
     private final Clock clock;
 
     private record Scraped(Scope scope, List<AccountEntity> accounts) {}
@@ -42,8 +45,10 @@ public class OpenMetricsResource {
             AccountRepository accounts,
             SampleStore store,
             Samples samples,
+            EdgeSiteStates sites,
             Clock clock) {
         this.samples = samples;
+        this.sites = sites;
         this.request = request;
         this.tenancy = tenancy;
         this.projects = projects;
@@ -57,7 +62,8 @@ public class OpenMetricsResource {
     @Endpoint(
             id = "scrapeProject",
             summary = "Read the latest samples of a project as OpenMetrics",
-            description = "Streams are included with `streams:read`, and consumers with `consumers:read`.")
+            description =
+                    "Streams are included with `streams:read`, consumers with `consumers:read`, and edge sites with `credentials:read`.")
     @Returns(media = "application/openmetrics-text")
     public Response scrape(@PathParam("project") String project) {
         Scraped scraped = tenancy.onResource(request.principal(), project, scope -> {
@@ -72,7 +78,10 @@ public class OpenMetricsResource {
                 scope.rights().allows(Permission.CONSUMERS_READ, project));
         for (AccountEntity account : scraped.accounts()) {
             Optional<StoredSample> latest = tenancy.runAs(scope.orgId(), _ -> store.find(account.id));
-            exposition.add(account.id, account.name, latest, clock.instant());
+            Map<String, Boolean> linked = scope.rights().allows(Permission.CREDENTIALS_READ, project)
+                    ? tenancy.runAs(scope.orgId(), _ -> sites.lastSeenConnected(account.id))
+                    : Map.of();
+            exposition.add(account.id, account.name, latest, linked, clock.instant());
             // The lag of a client that hangs grows without any traffic.
             if (latest.filter(StoredSample::idle)
                     .map(idle -> idle.snapshot().account().connections())

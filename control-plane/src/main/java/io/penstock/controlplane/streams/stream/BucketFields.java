@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.support.problem.ProblemException;
 import java.util.Map;
@@ -58,12 +59,15 @@ public final class BucketFields {
                 BooleanNode.valueOf("s2".equals(config.path("compression").asText())));
         out.set("placement", orNull(config, "placement"));
         ObjectNode metadata = out.putObject("metadata");
-        MetadataFlag.hidden(config).path("metadata").properties().forEach(entry -> {
-            // The broker keeps notes of its own there.
-            if (!entry.getKey().startsWith("_nats.")) {
-                metadata.set(entry.getKey(), entry.getValue());
-            }
-        });
+        MetadataFlag.hidden(ManagedFields.without(config))
+                .path("metadata")
+                .properties()
+                .forEach(entry -> {
+                    // The broker keeps notes of its own there.
+                    if (!entry.getKey().startsWith("_nats.")) {
+                        metadata.set(entry.getKey(), entry.getValue());
+                    }
+                });
         return out;
     }
 

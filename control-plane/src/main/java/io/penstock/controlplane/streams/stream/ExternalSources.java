@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.platform.tenancy.Permission;
@@ -67,6 +68,7 @@ public class ExternalSources {
             throw ProblemException.invalid("stream", "mirror", "a mirror copies only its own origin");
         }
         config.withArrayProperty("sources").add(source);
+        config = Configs.STREAM_MANAGED.add(config, "sources");
         if (dryRun) {
             streams.tryUpdate(current.get(), config);
         } else {

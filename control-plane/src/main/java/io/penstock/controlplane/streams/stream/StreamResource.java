@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
+import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamInfo;
@@ -136,7 +137,9 @@ public class StreamResource {
                 access.creationContext(account, config.path("name").asText());
         Streams.NewStream wanted = new Streams.NewStream(
                 StreamKind.STREAM,
-                StreamForms.withDefaults(config, context.replicas()),
+                Configs.STREAM_MANAGED.apply(
+                        StreamForms.withDefaults(config, context.replicas()),
+                        ConfigCodec.merge(NODES.objectNode(), config)),
                 protection == null ? context.protects() : protection,
                 replaceDeleted);
         return commands.resumable(earlier -> StreamAccess.view(streams.create(account, context, wanted.after(earlier))))
@@ -194,7 +197,7 @@ public class StreamResource {
         StreamAccess.Found current = access.findIn(account, stream, region);
         Etags.require(ifMatch, current.etag());
         ArchiveSetting.keepIn(patch, current.info().config());
-        ObjectNode config = streams.edited(current, patch, protection);
+        ObjectNode config = Configs.STREAM_MANAGED.apply(streams.edited(current, patch, protection), patch);
         return commands.of(() -> StreamAccess.view(streams.update(current, StreamKind.STREAM, config)))
                 .plan(() -> {
                     StreamAccess.Found after = streams.tryUpdate(current, config);

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -34,6 +35,7 @@ public class StreamSetup {
         StreamAccess.Found current = access.find(account, stream, Permission.STREAMS_WRITE);
         ObjectNode config = current.info().config().deepCopy();
         config.withArrayProperty("subjects").add(subject);
+        config = Configs.STREAM_MANAGED.add(config, "subjects");
         config = MetadataFlag.DELETION_PROTECTION.set(config, current.deletionProtection());
         if (dryRun) {
             streams.tryUpdate(current, config);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
@@ -378,7 +379,7 @@ public class Streams {
                         ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
             }
         }
-        ObjectNode merged = ArchiveSetting.merge(config, patch);
+        ObjectNode merged = ManagedFields.keep(config, ArchiveSetting.merge(config, patch));
         if (isPromotion(config, merged) && !patch.has("mirror_direct")) {
             merged.remove("mirror_direct");
         }

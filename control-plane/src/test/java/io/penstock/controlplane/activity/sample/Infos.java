@@ -60,7 +60,7 @@ public final class Infos {
     }
 
     public static Traffic.Node node(String id, Instant since, long connections, long messagesIn) {
-        return new Traffic.Node(id, since, connections, 0, new Traffic.Counts(messagesIn, messagesIn * 10, 0, 0));
+        return new Traffic.Node(id, since, connections, 0, new Traffic.Counts(messagesIn, messagesIn * 10, 0, 0, 0, 0));
     }
 
     public static Sample sample(Instant time, List<Traffic.Node> nodes, StreamSample... streams) {

@@ -39,9 +39,9 @@ class ConfigFieldsTest {
 
     @Test
     void theApiHasEveryFieldOfTheBroker() {
-        assertThat(ofApi("StreamCreate", "deletion_protection", "archive_after", "local_bytes"))
+        assertThat(ofApi("StreamCreate", "deletion_protection", "archive_after", "local_bytes", "managed_fields"))
                 .hasSameElementsAs(ofBroker(StreamConfig.class));
-        assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token"))
+        assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token", "hold", "nak_delay", "managed_fields"))
                 .hasSameElementsAs(ofBroker(ConsumerConfig.class, "durable_name", "direct", "sourcing"));
     }
 

@@ -101,6 +101,27 @@ class ReviewTest {
     }
 
     @Test
+    void offersAHoldAndThenComparesTheWorkWithIt() {
+        check(withConsumer(0, "", ""));
+        check(withConsumer(60, "", SLOW));
+        assertThat(finding().fixes().getLast().body()).hasToString("{\"hold\":\"15m\"}");
+        String held = "config:{metadata:{'penstock.hold':'15m'}}";
+        assertThat(check(withConsumer(61, held, SLOW))).isEmpty();
+        assertThat(check(withConsumer(62, held, SLOW + ",redeliveries:5"))).isEmpty();
+        check(withConsumer(63, held, "redeliveries:6,ack_latency:{count:20,p99:1000000000000}"));
+        assertThat(fix()).isEqualTo("{\"hold\":\"1h\"}");
+    }
+
+    @Test
+    void nakDelaysEndAStorm() {
+        String storm = "redeliveries:100,naks:100";
+        check(withConsumer(0, "", ""));
+        assertThat(check(withConsumer(1, "", storm))).containsExactly(REDELIVERY_STORM);
+        assertThat(check(withConsumer(2, "config:{metadata:{'penstock.nak_delay':'1s'}}", storm)))
+                .isEmpty();
+    }
+
+    @Test
     void slowWorkWithoutTimeoutsIsFine() {
         check(withConsumer(0, "", ""));
         assertThat(check(withConsumer(60, "", SLOW + ",naks:4"))).isEmpty();
@@ -320,7 +341,6 @@ class ReviewTest {
         assertThat(check(account(3600))).containsExactly(FindingKind.CONNECTOR_STALLED);
         assertThat(finding().summary()).contains("Wrong password.");
         assertThat(finding().target().consolePath()).isEqualTo("/connectors/conn_1");
-        assertThat(finding().kind().isIncident()).isTrue();
         connectors = List.of(new ConnectorRows.Health("conn_1", "in", ConnectorState.PAUSED, null, since));
         assertThat(check(account(3600))).isEmpty();
         connectors = List.of(new ConnectorRows.Health("conn_1", "in", ConnectorState.STALLED, "Too large.", null));
@@ -336,7 +356,6 @@ class ReviewTest {
         runs = List.of(new ScheduleOutcomes.Run("S", false, "No room."));
         assertThat(check(sample)).containsExactly(FindingKind.SNAPSHOT_FAILED);
         assertThat(finding().target()).isEqualTo(Target.ofStream("S"));
-        assertThat(finding().kind().isIncident()).isTrue();
         runs = running;
         assertThat(check(sample)).containsExactly(FindingKind.SNAPSHOT_FAILED);
         runs = List.of(new ScheduleOutcomes.Run("S", false, null));
@@ -349,7 +368,6 @@ class ReviewTest {
         assertThat(check(archived(899, archiving))).isEmpty();
         assertThat(check(archived(900, archiving))).containsExactly(FindingKind.ARCHIVE_FULL);
         assertThat(finding().severity()).isEqualTo(Finding.Severity.WARNING);
-        assertThat(finding().kind().isIncident()).isTrue();
         check(archived(1000, archiving));
         assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
         assertThat(check(account(0, archiving))).as("usage not read").containsExactly(FindingKind.ARCHIVE_FULL);
@@ -381,7 +399,6 @@ class ReviewTest {
         assertThat(check(account(60)))
                 .containsExactly(FindingKind.MQTT_MESSAGES_DROPPED, FindingKind.MQTT_PUBLISHES_REFUSED);
         assertThat(finding().summary()).contains("dropped 6 messages");
-        assertThat(review.entries()).allMatch(entry -> entry.finding().kind().isIncident());
         mqtt = Optional.empty();
         assertThat(check(account(120))).hasSize(2);
         mqtt = counts;
@@ -470,9 +487,9 @@ class ReviewTest {
         ConsumerSample failing = consumer("", "redeliveries:100,naks:100");
         check(withConsumer(0, "", ""));
         check(account(1, stream("config:{max_age:901000000000}", "", failing)));
-        assertThat(finding().fixes()).extracting(Fix::id).containsExactly("pause");
+        assertThat(finding().fixes()).extracting(Fix::id).containsExactly("pause", "delay_naks");
         check(account(2, stream("config:{max_age:900000000000}", "", failing)));
-        assertThat(finding().fixes()).isEmpty();
+        assertThat(finding().fixes()).extracting(Fix::id).containsExactly("delay_naks");
     }
 
     private static Sample source(String state, long behindSeconds) {
@@ -519,6 +536,7 @@ class ReviewTest {
                 new SampleIndex(sample),
                 production,
                 3,
+                10,
                 credentials,
                 connected,
                 sites,

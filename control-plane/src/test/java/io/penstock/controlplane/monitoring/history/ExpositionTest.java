@@ -9,14 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.controlplane.activity.sample.Infos;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.Snapshots;
+import io.penstock.controlplane.testing.SampleOf;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ExpositionTest {
     private static final String LABELS = "account=\"prod\",account_id=\"acct\"";
 
-    private final Sample sample = Infos.sample(
+    private Sample sample = Infos.sample(
             START,
             List.of(Infos.node("a", START, 3, 0)),
             stream("S", "{'state':{'messages':5}}", consumer("a\"},x=\"ä", "{'num_pending':4}", "{}", 90)),
@@ -33,10 +35,30 @@ class ExpositionTest {
     }
 
     @Test
+    void showsLossesMirrorLagAndSitesAndOmitsWhatTheBrokerDidNotReport() {
+        sample = SampleOf.account(
+                0,
+                SampleOf.stream(
+                        "",
+                        "discarded:2,refused_without_reply:3,mirror:{lag:4,lag_time:1500000000}",
+                        SampleOf.consumer("", "dead_letters:{stored:6,waiting:7}")));
+        assertThat(text(new Exposition(1, true, true), 0).replaceAll("\\{.*}", ""))
+                .contains(
+                        "stream_discarded_messages_total 2.0",
+                        "stream_refused_messages_total 3.0",
+                        "stream_mirror_lag_messages 4.0",
+                        "stream_mirror_lag_seconds 1.5",
+                        "consumer_dead_letters_total 6.0",
+                        "consumer_waiting_dead_letters 7.0",
+                        "edge_site_connected 0.0")
+                .doesNotContain("expired_unread");
+    }
+
+    @Test
     void leavesOutWhatTheCallerMayNotSee() {
         assertThat(text(new Exposition(1, false, false), 0))
                 .contains("penstock_account_connections{" + LABELS + "} 3.0\n")
-                .doesNotContain("stream", "consumer");
+                .doesNotContain("penstock_stream", "penstock_consumer", "omitted");
     }
 
     @Test
@@ -55,7 +77,7 @@ class ExpositionTest {
     private String text(Exposition exposition, int secondsLater) {
         StoredSample stored =
                 new StoredSample(Snapshots.between(sample, Optional.empty()), START, START.plusSeconds(60));
-        exposition.add("acct", "prod", Optional.of(stored), START.plusSeconds(secondsLater));
+        exposition.add("acct", "prod", Optional.of(stored), Map.of("shop", false), START.plusSeconds(secondsLater));
         return new String(exposition.text(), UTF_8);
     }
 }

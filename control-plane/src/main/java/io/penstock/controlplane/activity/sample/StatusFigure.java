@@ -1,0 +1,38 @@
+package io.penstock.controlplane.activity.sample;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The figures of the broker's status that a snapshot keeps for the Prometheus export. */
+public enum StatusFigure {
+    DISCARDED("/discarded"),
+    EXPIRED_UNREAD("/expired_unread"),
+    REFUSED("/refused_without_reply"),
+    MIRROR_LAG("/mirror/lag"),
+    MIRROR_LAG_NANOS("/mirror/lag_time"),
+    DEAD_LETTERS("/dead_letters/stored"),
+    DEAD_LETTERS_WAITING("/dead_letters/waiting");
+
+    private final String pointer;
+
+    StatusFigure(String pointer) {
+        this.pointer = pointer;
+    }
+
+    /** The keys are texts, so that a release can read a snapshot with figures that it does not know. */
+    static Map<String, Long> of(JsonNode status) {
+        Map<String, Long> figures = new HashMap<>();
+        for (StatusFigure figure : values()) {
+            if (status.at(figure.pointer).isNumber()) {
+                figures.put(figure.name(), status.at(figure.pointer).asLong());
+            }
+        }
+        return Map.copyOf(figures);
+    }
+
+    /** Null when the broker did not report it. */
+    public Long in(Counters counters) {
+        return counters.figures() == null ? null : counters.figures().get(name());
+    }
+}
