@@ -22,6 +22,11 @@ const connection = await connect({
 const consumer = await jetstream(connection).consumers.get('TASKS', 'workers');
 // The ack wait also runs for buffered messages, so the buffer is small.
 for await (const message of await consumer.consume({ max_messages: 10, expires: 5000 })) {
+  if (!/^-?\d+$/.test(message.string())) {
+    console.error(`invalid ${message.string()}: not a number`);
+    message.term();
+    continue;
+  }
   try {
     await work(message.string());
     message.ack();

@@ -8,18 +8,30 @@ import nats
 from nats.aio.msg import Msg
 from nats.errors import Error
 
+PROGRESS_SECONDS = 2  # Less than half of the consumer's ack wait.
 
-def work(task: str) -> None:
+
+def work(number: int) -> None:
     """Must be safe to repeat: a task whose acknowledgement is lost comes again."""
-    print(f"processed {int(task)}", flush=True)
+    print(f"processed {number}", flush=True)
 
 
 async def handle(message: Msg) -> None:
     task = message.data.decode(errors="replace")
     try:
-        work(task)
+        number = int(task)
     except ValueError as error:
-        print(f"failed {task}: {error}", file=sys.stderr)
+        print(f"invalid {task}: {error}", file=sys.stderr)
+        await message.term()
+        return
+    # The thread leaves the event loop free for pings and progress acks.
+    job = asyncio.create_task(asyncio.to_thread(work, number))
+    await asyncio.wait([job], timeout=PROGRESS_SECONDS)
+    while not job.done():
+        await message.in_progress()
+        await asyncio.wait([job], timeout=PROGRESS_SECONDS)
+    if failure := job.exception():
+        print(f"failed {task}: {failure}", file=sys.stderr)
         await message.nak(delay=1)
     else:
         await message.ack()

@@ -122,10 +122,10 @@ for (const [language, command] of Object.entries(commands)) {
     await startNode();
     await publisher.prints(/stored broken at sequence 3/);
     await worker.prints(/processed 2/);
-    await worker.prints(/failed broken.*failed broken/s);
+    await worker.prints(/invalid broken/);
     await expect
       .poll(() => JSON.parse(shell('nats stream info TASKS --json')) as object)
-      .toMatchObject({ state: { messages: 1, first_seq: 3, last_seq: 3 } });
+      .toMatchObject({ state: { messages: 0, last_seq: 3 } });
 
     publisher.child.stdin.end(`${'9'.repeat(200)}\n`);
     await publisher.prints(/message size exceeds/);

@@ -103,3 +103,19 @@ for (const page of pages.filter((name) => examples(name).length > 0)) {
     for (const example of examples(page)) await run(example);
   });
 }
+
+test("the KEDA example reads a consumer's waiting and unacknowledged messages", async () => {
+  const manifest = readFileSync(join(root, 'docs/examples/keda.yaml'), 'utf8');
+  const setting = (name: string) => new RegExp(` ${name}: (\\S+)`).exec(manifest)?.[1] ?? '';
+  const { organization_id } = await reader.call<{ organization_id: string }>('GET', `/accounts/${reader.account}`);
+  const { secret } = await reader.call<{ secret: string }>('POST', '/me/tokens', {
+    name: 'keda',
+    organization_id,
+    scopes: ['consumers:read'],
+  });
+  await run('nats pub videos.new clip --count 3 --jetstream; nats consumer next VIDEOS encoder --no-ack');
+  const url = setting('url').replace('ENDPOINT', addresses().console).replace('ACCOUNT', reader.account);
+  const answer = await fetch(url, { headers: { Authorization: `Bearer ${secret}` } });
+  // KEDA accepts a number or a string with a Kubernetes quantity.
+  expect(await answer.json()).toHaveProperty(setting('valueLocation'), '3');
+});

@@ -48,7 +48,12 @@ func run() error {
 
 func handle(message jetstream.Msg) error {
 	task := string(message.Data())
-	if err := work(task); err != nil {
+	number, err := strconv.Atoi(task)
+	if err != nil {
+		log.Printf("invalid %s: %v", task, err)
+		return message.Term()
+	}
+	if err := work(number); err != nil {
 		log.Printf("failed %s: %v", task, err)
 		return message.NakWithDelay(time.Second)
 	}
@@ -56,11 +61,7 @@ func handle(message jetstream.Msg) error {
 }
 
 // work must be safe to repeat: a task whose acknowledgement is lost is delivered again.
-func work(task string) error {
-	number, err := strconv.Atoi(task)
-	if err != nil {
-		return err
-	}
-	fmt.Println("processed", number)
-	return nil
+func work(number int) error {
+	_, err := fmt.Println("processed", number)
+	return err
 }

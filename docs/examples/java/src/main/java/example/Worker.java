@@ -40,6 +40,9 @@ public final class Worker {
         try {
             work(task);
             message.ack();
+        } catch (NumberFormatException e) {
+            System.err.println("invalid " + task + ": " + e);
+            message.term();
         } catch (RuntimeException e) {
             System.err.println("failed " + task + ": " + e);
             message.nakWithDelay(Duration.ofSeconds(1));
