@@ -7,12 +7,12 @@ import (
 
 const declared = `
 resource "penstock_stream" "s" {
-  account = "ACCOUNT"
+  account = penstock_account.a.id
   name    = "S"
   max_age = "1h"
 }
 resource "penstock_consumer" "c" {
-  account  = "ACCOUNT"
+  account  = penstock_account.a.id
   stream   = penstock_stream.s.name
   name     = "c"
   ack_wait = "45s"
@@ -22,7 +22,7 @@ resource "penstock_consumer" "c" {
 `
 
 func TestAccADeclarationChangesOnlyReleasedFields(t *testing.T) {
-	f, client, account, _ := begin(t, declared)
+	f, client, account, with := begin(t, declared)
 	c := cliOf(t, client, account)
 	declare := func(wantWait string) {
 		t.Helper()
@@ -36,7 +36,7 @@ func TestAccADeclarationChangesOnlyReleasedFields(t *testing.T) {
 	f.mustHaveNoChanges()
 	// The second update changes ack_wait, and must not manage it again.
 	for _, wait := range []string{"45s", "50s"} {
-		f.write(strings.NewReplacer("ACCOUNT", account, "45s", wait, "# more", `managed_fields = ["hold"]`).Replace(declared))
+		f.write(with(strings.NewReplacer("45s", wait, "# more", `managed_fields = ["hold"]`).Replace(declared)))
 		f.mustRun("apply", "-auto-approve", "-no-color")
 	}
 	declare("30")

@@ -47,8 +47,8 @@ func TestEveryDeletedLineIsTakenBack(t *testing.T) {
 					value = other
 				}
 				want := "update"
-				// An account keeps its home region when the line is deleted.
-				if (expected[name] != "" && a.Name != "mirror") || name == "account.home_region" {
+				// An account keeps its home region when the line is deleted, and managed fields stay managed.
+				if (expected[name] != "" && a.Name != "mirror") || name == "account.home_region" || a.Name == "managed_fields" {
 					want = "nothing"
 				}
 				if got := planned(t, server, k, a, value, nil); got != "nothing" {
