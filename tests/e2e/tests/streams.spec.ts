@@ -9,6 +9,7 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
 
   const page = await owner.goto('/streams/JOBS/consumers/~new');
   await page.getByLabel('Name').fill('worker');
+  await page.getByRole('textbox', { name: /^Hold messages for/ }).fill('15');
   await page.getByRole('button', { name: 'Create consumer' }).click();
   await expect(page.getByRole('heading', { level: 1, name: /worker/ })).toBeVisible();
   await expect(page.getByText(/^3 messages.* behind/)).toBeVisible();
@@ -22,6 +23,9 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
   const { config } = JSON.parse(await owner.must('consumer', 'info', 'JOBS', 'worker', '--json')) as { config: { max_ack_pending: number } };
   expect(config.max_ack_pending).toBe(50);
+  // The defaults that the form sent are not managed.
+  const managed = page.getByRole('table', { name: 'Managed fields' }).getByRole('row');
+  await expect(managed).toHaveText([/^hold15 min/, /^max_ack_pending50/]);
 
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Pause consumer' }).click();

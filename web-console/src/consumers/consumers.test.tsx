@@ -106,12 +106,3 @@ it('releases one managed field and keeps the others', async () => {
   await user.click(await screen.findByRole('button', { name: 'Release ack_wait' }));
   await expect.poll(() => consumerOf(state, 'fulfilment').managed_fields).toEqual(['max_deliver']);
 });
-
-it('manages only the fields of a new consumer that differ from their defaults', async () => {
-  const state = freightState();
-  const { user } = renderApp(`${CONSUMERS}/~new`, state);
-  await user.type(await screen.findByLabelText('Name'), 'w');
-  await user.type(screen.getByRole('textbox', { name: /^Hold messages for/ }), '15');
-  await user.click(screen.getByRole('button', { name: 'Create consumer' }));
-  await expect.poll(() => consumerOf(state, 'w')).toMatchObject({ hold: '15m', managed_fields: ['hold'] });
-});
