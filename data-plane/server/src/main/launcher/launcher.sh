@@ -104,9 +104,10 @@ fi
 case "$PENSTOCK_JAVA_OPTS" in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= small_heap= ;;
 esac
-# An operator's own sizes could contradict these.
+# An operator's own sizes could contradict these, also from a file of options.
 case "${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $PENSTOCK_JAVA_OPTS" in
     *-Xm[sn]* | *InitialHeap* | *InitialRAM* | *MinHeap* | *HeapFreeRatio* | *NewSize* | *RegionSize* | *ExplicitGC*) small_heap= ;;
+    *-Xminf* | *-Xmaxf* | *" @"* | *VMOptionsFile* | *-XX:Flags=*) small_heap= ;;
 esac
 
 @MEMORY@

@@ -309,8 +309,11 @@ final class JetStreamPart {
         }
     }
 
-    /** In a cluster, lets others lead what this node leads. */
+    /** In a cluster, ends the warm-up and lets others lead what this node leads. */
     void handOver() {
+        if (warmUp != null) {
+            warmUp.cancel();
+        }
         if (cluster != null) {
             cluster.handOver();
         }

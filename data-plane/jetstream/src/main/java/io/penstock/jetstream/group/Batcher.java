@@ -118,7 +118,7 @@ final class Batcher {
     private final GroupLoop loop;
     private final ReplicatedLog log;
     private final BooleanSupplier streamsKeepOrder;
-    private final long lingerNanos;
+    private long lingerNanos;
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
 
     /** The lanes with records, the one whose turn is next first. */
@@ -198,6 +198,10 @@ final class Batcher {
             propose(fill());
         }
         return 0;
+    }
+
+    void stopLingering() {
+        lingerNanos = 0;
     }
 
     private boolean hasFullEntry() {

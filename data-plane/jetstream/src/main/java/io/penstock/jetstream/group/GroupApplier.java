@@ -126,6 +126,8 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     /** Nothing more is answered. */
     public void stop() {
         stopped = true;
+        // No later turn would propose what the linger holds back.
+        batcher.stopLingering();
     }
 
     /** Gives up leading, if this node leads. */

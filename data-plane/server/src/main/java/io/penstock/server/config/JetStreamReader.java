@@ -145,6 +145,7 @@ final class JetStreamReader extends BlockReader {
         Duration time = switch (value) {
             case ConfigValue.Flag flag when !flag.value() -> Duration.ZERO;
             case ConfigValue.Whole whole when whole.value() == 0 -> Duration.ZERO;
+            case ConfigValue.Text text when text.value().strip().matches("(?i)false|off|no") -> Duration.ZERO;
             case ConfigValue.Text _ -> Values.duration(key, value, problems);
             default -> null;
         };

@@ -72,11 +72,11 @@ final class LogLogger extends LegacyAbstractLogger {
     @Override
     protected void handleNormalizedLoggingCall(
             org.slf4j.event.Level level, Marker marker, String pattern, Object[] arguments, Throwable throwable) {
-        String text = MessageFormatter.basicArrayFormat(pattern, arguments);
-        long repeated = ours || ScratchLines.includes(text) ? 0 : Repetitions.of(name, pattern, System.nanoTime());
+        long repeated = ours || ScratchLines.onScratchThread() ? 0 : Repetitions.of(name, pattern, System.nanoTime());
         if (repeated < 0) {
             return;
         }
+        String text = MessageFormatter.basicArrayFormat(pattern, arguments);
         if (repeated > 0) {
             text += " (and " + repeated + " more like it)";
         }

@@ -24,8 +24,14 @@ public final class ScratchLines {
         running = false;
     }
 
+    /** SOFAJRaft's pools for callbacks and timers also serve the real node, whoever started their threads. */
+    static boolean onScratchThread() {
+        String name = Thread.currentThread().getName();
+        return running && SCRATCH_THREAD.get() != null && !name.contains("-Closure-") && !name.contains("-Global-");
+    }
+
     static boolean includes(String text) {
         String prefix = nodePrefix;
-        return prefix != null && ((running && SCRATCH_THREAD.get() != null) || text.contains(prefix));
+        return prefix != null && (onScratchThread() || text.contains(prefix));
     }
 }

@@ -127,7 +127,7 @@ public final class ServerLog {
 
     /** Writes one line whatever the settings say of its level. A scratch node's line is only a debug line. */
     public void write(Level level, String text) {
-        if (!ScratchLines.includes(text)) {
+        if (level == Level.FATAL || !ScratchLines.includes(text)) {
             append(level, text);
         } else if (settings.debug()) {
             append(Level.DEBUG, "warm-up: " + text);

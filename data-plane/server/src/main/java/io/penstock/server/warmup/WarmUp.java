@@ -180,10 +180,15 @@ public final class WarmUp implements AutoCloseable {
         }
     }
 
+    /** Ends the warm-up without waiting. Any thread. */
+    public void cancel() {
+        cancelled = true;
+    }
+
     /** Ends the warm-up, and waits a moment for its files to be deleted. */
     @Override
     public void close() {
-        cancelled = true;
+        cancel();
         try {
             thread.join(CLOSE_WAIT);
         } catch (InterruptedException e) {

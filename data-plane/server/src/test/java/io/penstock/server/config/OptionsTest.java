@@ -48,7 +48,7 @@ class OptionsTest {
         assertThat(options("jetstream { linger: \"50ms\" }").jetStream().linger())
                 .hasMillis(50);
         assertThat(options("jetstream { warm_up: true }").jetStream().warmUp()).hasSeconds(20);
-        for (String off : List.of("false", "off", "0", "\"0s\"")) {
+        for (String off : List.of("false", "off", "\"Off\"", "0", "\"0s\"")) {
             assertThat(options("jetstream { warm_up: " + off + " }").jetStream().warmUp())
                     .isZero();
         }

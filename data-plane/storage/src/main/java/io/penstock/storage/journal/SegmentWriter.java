@@ -287,9 +287,13 @@ final class SegmentWriter {
     void prepare() {
         boolean bulk = written > MAX_PREPARED_BYTES_PER_FORCE * forces;
         long beyond = written - options.segmentBytes() / PREPARE_PART;
-        if (preparer != null && !bulk && spares.size() == 0 && beyond > 0) {
-            // The file is complete when the segment is eleven twelfths full.
-            preparer.want(current.number + 1, beyond * 3 / 2);
+        if (preparer == null || beyond <= 0) {
+            return;
+        }
+        // The file is complete when the segment is eleven twelfths full.
+        preparer.advance(beyond * 3 / 2);
+        if (!bulk && spares.size() == 0) {
+            preparer.want(current.number + 1);
         }
     }
 

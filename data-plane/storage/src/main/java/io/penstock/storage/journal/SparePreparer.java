@@ -61,12 +61,16 @@ final class SparePreparer {
         this.bytes = bytes;
     }
 
-    /** Prepares the first {@code due} bytes of a file for this segment, if there is none and it was not tried. */
-    synchronized void want(long segment, long due) {
+    /** Lets the file under way grow to about this size. */
+    synchronized void advance(long due) {
         if (state == State.BUSY && due / STEP_BYTES > dueBytes / STEP_BYTES) {
             notifyAll();
         }
         dueBytes = due;
+    }
+
+    /** Begins to prepare a file for this segment, if there is none and it was not tried. */
+    synchronized void want(long segment) {
         if (state != State.IDLE || segment == wantedFor) {
             return;
         }

@@ -73,7 +73,8 @@ class PreparedSegmentTest {
         SparePreparer preparer = new SparePreparer(disk, DIRECTORY, 1 << 20);
         for (int step = 0; step < 3; step++) {
             int due = step * (256 << 10);
-            preparer.want(2, due);
+            preparer.advance(due);
+            preparer.want(2);
             await(() -> prepared(disk).stream().anyMatch(path -> disk.bytes(path).length == due + (256 << 10)));
             assertThat(preparer.take()).isNull();
         }

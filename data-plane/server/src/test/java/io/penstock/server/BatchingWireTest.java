@@ -12,7 +12,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("wire")
-class LargeMessagesWireTest {
+class BatchingWireTest {
+    @Test
+    void aCleanStopStoresWhatTheLingerHolds(@TempDir Path directory) throws Exception {
+        try (TestingNodes nodes = new TestingNodes(directory, 1, null, null)) {
+            nodes.jetStream("linger: \"50ms\"");
+            nodes.start(0, false);
+            try (TestingNode.Client client = nodes.node(0).connect("")) {
+                client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
+                client.request("S", "x");
+                client.request("S", "x");
+                client.send("PUB S 1\r\nx\r\n".repeat(10));
+                client.ping();
+                nodes.node(0).terminate();
+                assertThat(nodes.node(0).awaitExit()).isZero();
+            }
+            nodes.start(0, false);
+            assertThat(nodes.node(0).json("jsz").required("messages").asInt()).isEqualTo(12);
+        }
+    }
+
     @Test
     void mixedSizesUnderALingerAreTheSameAfterAKill(@TempDir Path directory) throws Exception {
         List<String> sent = IntStream.range(0, 120)
