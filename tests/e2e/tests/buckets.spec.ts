@@ -8,7 +8,7 @@ test.describe.configure({ mode: 'serial' });
 test('a KV bucket: created, a key put, changed and read with its history, deleted', async ({ owner }) => {
   const page = await owner.goto('/kv/~new');
   await page.getByLabel('Name').fill('settings');
-  await page.getByLabel('Values of each key').fill('5');
+  await page.getByLabel('History per key').fill('5');
   await page.getByRole('button', { name: 'Create KV bucket' }).click();
   await expect(page.getByRole('heading', { level: 1, name: 'settings' })).toBeVisible();
 
@@ -48,7 +48,7 @@ test('an object bucket: created, lists what the CLI put, deletes it, is deleted 
   const file = join(tmpdir(), `penstock-label-${process.pid}.txt`);
   writeFileSync(file, 'a label\n'.repeat(1000));
   await owner.must('object', 'put', 'labels', file, '--name', 'pallet.txt', '--force', '--no-progress');
-  await expect(page.getByRole('row', { name: /pallet.txt/ })).toContainText('8 KB');
+  await expect(page.getByRole('row', { name: /pallet.txt/ })).toContainText('7.81 KiB');
   await page.getByRole('button', { name: 'Delete pallet.txt' }).click();
   await confirmByName(page, 'Delete object', 'pallet.txt');
   await expect(page.getByText('No object yet')).toBeVisible();

@@ -21,7 +21,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   for (let i = 0; i < 3; i++) await owner.store('safe.a', `message ${i}`);
   const page = await owner.goto('/cluster');
   const row = page.getByRole('row', { name: /SAFE/ });
-  await expect(row).toContainText('1 spare', { timeout: 120_000 });
+  await expect(row).toContainText('3/3 in sync', { timeout: 120_000 });
   await expect(page.getByText(/3 nodes in 3 zones/)).toBeVisible();
 
   // Not the one the CLI goes to.
@@ -47,9 +47,9 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   };
   node('kill', lost);
   try {
-    await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('gone', { timeout: 120_000 });
-    await expect(row.getByText('no spare', { exact: true })).toBeVisible({ timeout: 120_000 });
-    await expect(page.getByText(/No replica to spare for/)).toBeVisible();
+    await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('offline', { timeout: 120_000 });
+    await expect(row.getByText('2/3 in sync', { exact: true })).toBeVisible({ timeout: 120_000 });
+    await expect(page.getByText(/One more failure stops writes to/)).toBeVisible();
     await expect.poll(advice, { timeout: 120_000 }).toBe('critical');
     await duringFault(async () => expect((await owner.nats('req', 'safe.a', 'with two nodes')).output).toContain('"stream":"SAFE"'));
 
@@ -62,7 +62,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
     await expect(row).toContainText('lost', { timeout: 120_000 });
     await owner.goto('/cluster');
     await expect(page.getByText(/streams cannot be written/)).toBeVisible();
-    await expect(page.getByRole('listitem').filter({ hasText: second })).toContainText('gone');
+    await expect(page.getByRole('listitem').filter({ hasText: second })).toContainText('offline');
     await expect(page.getByText(/3 nodes in 3 zones/)).toBeVisible();
     await owner.goto('/streams/SAFE');
     await expect(page.getByText('No quorum', { exact: true }).first()).toBeVisible({ timeout: 120_000 });
@@ -77,8 +77,8 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   }
   await owner.goto('/cluster');
   await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('serving', { timeout: 120_000 });
-  await expect(row).toContainText('1 spare', { timeout: 120_000 });
-  await expect(page.getByText(/No replica to spare for/)).toBeHidden();
+  await expect(row).toContainText('3/3 in sync', { timeout: 120_000 });
+  await expect(page.getByText(/One more failure stops writes to/)).toBeHidden();
   await expect.poll(advice, { timeout: 120_000 }).toBeUndefined();
   await expect(page.getByText(/cannot be written/)).toBeHidden();
   await owner.must('stream', 'rm', 'ALONE', '--force');

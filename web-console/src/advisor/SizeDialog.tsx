@@ -16,7 +16,7 @@ interface Props {
 /** Applies a fix with another byte limit than the proposed one. */
 export function SizeDialog({ account, finding, fix, onClose }: Props) {
   const apply = useApplyFix(account);
-  const [size, setSize] = useState(() => sizeField(fix.max_bytes ?? -1, 'MB'));
+  const [size, setSize] = useState(() => sizeField(fix.max_bytes ?? -1, 'MiB'));
   const reading = required(readSize(size.text, size.unit), 'Give a size.');
   const submit = () =>
     apply.mutate(

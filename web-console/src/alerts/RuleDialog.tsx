@@ -162,7 +162,7 @@ function Threshold({ form, metric, change, field }: ThresholdProps) {
       {form.share ? (
         <PercentField {...props} help="It never fires where no limit is set." />
       ) : unit === 'bytes' ? (
-        <SizeField {...props} unit="MB" placeholder="500 MB" />
+        <SizeField {...props} unit="MiB" placeholder="500 MiB" />
       ) : unit === 'seconds' ? (
         <DurationField {...props} unit="minutes" placeholder="10 minutes" />
       ) : (

@@ -84,7 +84,7 @@ function thresholdText({ metric, threshold, threshold_percent: percent }: Rule):
   const { unit } = METRICS[metric];
   if (unit === 'count' || threshold === 0) return String(threshold);
   if (unit === 'seconds') return durationWords(threshold * 1000);
-  const size = sizeField(threshold, 'MB');
+  const size = sizeField(threshold, 'MiB');
   return /\p{L}/u.test(size.text) ? size.text : `${size.text} ${size.unit}`;
 }
 
@@ -106,7 +106,7 @@ export function toRuleForm(rule: Rule | null): RuleForm {
 
 function readThreshold(form: RuleForm, unit: MetricFacts['unit']): Reading<number> {
   if (form.share) return readPercent(form.threshold);
-  if (unit === 'bytes') return readSize(form.threshold, 'MB');
+  if (unit === 'bytes') return readSize(form.threshold, 'MiB');
   if (unit === 'count') return readCount(form.threshold);
   return andThen(readDuration(form.threshold, 'minutes'), (ms) =>
     ms % 1000 ? wrong('Give whole seconds.') : value(ms / 1000),

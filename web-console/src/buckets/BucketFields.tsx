@@ -31,17 +31,17 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
         </div>
       ) : null}
       <div className="form-group">
-        <h2>Keeps</h2>
+        <h2>Limits</h2>
         <div>
           <div className="pair">
-            {kv ? <CountField label="Values of each key" placeholder="1" help="1 to 64; older ones can be looked at." {...textProps(form, 'history')} /> : null}
-            <DurationField label={kv ? 'A value for' : 'An object for'} placeholder="ever" {...textProps(form, 'ttl')} {...unitProps(form, 'ttlUnit')} />
-            {kv ? <SizeField label="Largest value" placeholder="account’s limit" {...textProps(form, 'maxValue')} {...unitProps(form, 'maxValueUnit')} /> : null}
-            <SizeField label="Size" help="Then writes are refused." {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
+            {kv ? <CountField label="History per key" placeholder="1" help="Revisions to keep, from 1 to 64." {...textProps(form, 'history')} /> : null}
+            <DurationField label="Time to live" placeholder="no limit" {...textProps(form, 'ttl')} {...unitProps(form, 'ttlUnit')} />
+            {kv ? <SizeField label="Maximum value size" placeholder="account’s limit" {...textProps(form, 'maxValue')} {...unitProps(form, 'maxValueUnit')} /> : null}
+            <SizeField label="Maximum size" help="Then writes are refused." {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
           </div>
           {kv ? (
-            <More title="Markers of what ended" open={values.markerTtl !== ''}>
-              <DurationField label="Leave a marker for" placeholder="no marker" help="Where a value ends by its age, so that watchers hear of it." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
+            <More title="Expiry markers" open={values.markerTtl !== ''}>
+              <DurationField label="Marker time to live" placeholder="no marker" help="A marker tells watchers that a value has expired." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
             </More>
           ) : null}
         </div>
@@ -59,7 +59,7 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
         </div>
       </div>
       <div className="form-group">
-        <h2>Guard rails</h2>
+        <h2>Protection</h2>
         <div>
           <CheckField checked={values.protect} onChange={(checked) => form.setFieldValue('protect', checked)} text="Protect from deletion" help="The bucket cannot be deleted until this is taken off." />
         </div>

@@ -9,7 +9,7 @@ import { useRefresh } from '../api/queries';
 import type { KvBucket, ObjectBucket } from '../api/types';
 import type { BucketKind } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
-import { bytes, bytesLike, dateTime } from '../lib/format';
+import { bytes, dateTime } from '../lib/format';
 import { impactRows } from '../lib/impact-words';
 import { usePrefs } from '../lib/prefs';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -52,7 +52,7 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
           <>
             <span>{'history' in bucket ? (bucket.history > 1 ? `Last ${bucket.history} values of each key` : 'Newest value of each key') : 'Objects'}{parseDuration(bucket.ttl) ? ` for ${durationShort(bucket.ttl)}` : ''}</span>
             <span>
-              {bytesLike(bucket.bytes, bucket.max_bytes)}
+              {bytes(bucket.bytes)}
               {bucket.max_bytes > 0 ? ` of ${bytes(bucket.max_bytes)}` : ''}
             </span>
             <span className="line">

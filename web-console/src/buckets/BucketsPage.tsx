@@ -7,7 +7,7 @@ import type { KvBucket, ObjectBucket } from '../api/types';
 import { useDenied } from '../frame/permissions';
 import type { BucketKind } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
-import { bytes, bytesLike, count, exactBytes, plural } from '../lib/format';
+import { bytes, count, exactBytes, plural } from '../lib/format';
 import { leaderless } from '../lib/quorum';
 import { Button, ButtonLink } from '../ui/Button';
 import { Command } from '../ui/Copy';
@@ -123,7 +123,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                       {'values' in bucket ? <td className={bucket.values ? 'num' : 'num ink3'}><Held cluster={bucket.cluster}>{count(bucket.values)}</Held></td> : null}
                       <td className="num">
                         <Held cluster={bucket.cluster}>
-                          <Exact value={bytesLike(bucket.bytes, bucket.max_bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} />
+                          <Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} />
                         </Held>
                         {bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}
                       </td>

@@ -46,9 +46,9 @@ export function emptyBucket(kind: BucketKind, project: Project): BucketForm {
     ttl: '',
     ttlUnit: 'days',
     maxValue: '',
-    maxValueUnit: 'KB',
+    maxValueUnit: 'KiB',
     maxBytes: '',
-    maxBytesUnit: 'GB',
+    maxBytesUnit: 'GiB',
     markerTtl: '',
     markerTtlUnit: 'minutes',
     storage: 'file',
@@ -122,8 +122,8 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
   const kv = 'history' in bucket ? bucket : null;
   const ttl = durationField(bucket.ttl, 'days');
   const marker = durationField(kv?.limit_marker_ttl, 'minutes');
-  const largest = sizeField(kv?.max_value_size ?? -1, 'KB');
-  const whole = sizeField(bucket.max_bytes, 'GB');
+  const largest = sizeField(kv?.max_value_size ?? -1, 'KiB');
+  const whole = sizeField(bucket.max_bytes, 'GiB');
   return {
     kind,
     name: bucket.name,

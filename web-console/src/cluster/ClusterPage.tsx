@@ -26,7 +26,7 @@ export function ClusterPage() {
       page
       query={query}
       what="the cluster"
-      columns={['Group', 'Spare replicas', 'Leader']}
+      columns={['Group', 'Replicas', 'Leader']}
       isEmpty={(cluster) => cluster.nodes.length === 0 && cluster.groups.length === 0}
       empty={
         <>
@@ -62,7 +62,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
             {lost.length ? (
               <StateMark state="fault">{plural(streams(lost), 'stream')} without quorum</StateMark>
             ) : gone.length ? (
-              <StateMark state="watch">{plural(gone.length, 'node')} gone</StateMark>
+              <StateMark state="watch">{plural(gone.length, 'node')} offline</StateMark>
             ) : null}
           </>
         }
@@ -77,13 +77,13 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
       />
       <RegionOverview accountId={account} />
       {lost.length ? (
-        <Note tone="fault" title={`${plural(streams(lost), 'stream')} cannot be written: fewer than a majority of the replicas are there.`}>
+        <Note tone="fault" title={`${plural(streams(lost), 'stream')} cannot be written: fewer than a majority of the replicas are online.`}>
           Nothing that was acknowledged is lost. Writes go on once a majority is back; clients that publish get no answer until then.
         </Note>
       ) : null}
       {bare.length ? (
-        <Note tone="watch" title={`No replica to spare for ${plural(streams(bare), 'stream')}.`}>
-          Writes go on. One more loss stops them until a node is back{gone.length ? `: ${gone.map((node) => node.name).join(', ')} ${gone.length === 1 ? 'is' : 'are'} gone` : ' or a replica has caught up'}.
+        <Note tone="watch" title={`One more failure stops writes to ${plural(streams(bare), 'stream')}.`}>
+          The risk lasts until a node is back{gone.length ? `: ${gone.map((node) => node.name).join(', ')} ${gone.length === 1 ? 'is' : 'are'} offline` : ' or a replica has caught up'}.
         </Note>
       ) : null}
       <section aria-labelledby="zones-title" style={{ padding: '6px 0 24px' }}>
@@ -94,7 +94,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
           {zones.map((zone) => (
             <div className="zone" key={zone.name ?? ''}>
               <h3>
-                {zone.name === null ? 'no zone told' : 'zone'} {zone.name === null ? null : <b>{zone.name}</b>}
+                {zone.name === null ? 'unknown zone' : 'zone'} {zone.name === null ? null : <b>{zone.name}</b>}
                 <span className="to-end from-desk">{zoneWords(zone.nodes)}</span>
               </h3>
               <ul className="stack" style={{ gap: 10 }}>
@@ -103,7 +103,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
                     <div className="line wrap node-head">
                       <span className="who">{node.name}</span>
                       <span className="to-end">
-                        <StateMark state={STATE[node.state]}>{node.state === 'gone' ? 'gone' : node.state === 'lagging' ? 'behind' : 'serving'}</StateMark>
+                        <StateMark state={STATE[node.state]}>{node.state === 'gone' ? 'offline' : node.state === 'lagging' ? 'behind' : 'serving'}</StateMark>
                       </span>
                     </div>
                     <span className="ink2">{nodeWords(node)}</span>
@@ -133,9 +133,9 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
 const peer = (name: string, state: 'current' | 'behind' | 'lost') => ({ name, current: state === 'current', offline: state === 'lost', active: '0s', lag: state === 'behind' ? '1204' : '0' });
 const led = (b: Parameters<typeof peer>[1], c: Parameters<typeof peer>[1]) => ({ name: null, leader: 'a', raft_group: null, replicas: [peer('b', b), peer('c', c)] });
 const LEGEND = [
-  { replicas: 3, cluster: led('current', 'current'), text: 'The leader in a, the others in step. One may fail.' },
+  { replicas: 3, cluster: led('current', 'current'), text: 'The leader in a, the others in sync. One may fail.' },
   { replicas: 3, cluster: led('behind', 'current'), text: 'b catches up. Writes go on, but a second loss would stop them.' },
-  { replicas: 3, cluster: led('lost', 'lost'), text: 'Two are gone. Writes are refused until one is back.' },
+  { replicas: 3, cluster: led('lost', 'lost'), text: 'Two are offline. Writes are refused until one is back.' },
   { replicas: 1, cluster: null, text: 'One replica. Its node down means the stream is down.' },
 ];
 
@@ -158,23 +158,23 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
           onChange={setView}
           options={[
             { value: 'all', label: `All ${groups.length}` },
-            { value: 'bare', label: `No spare ${bare.length}` },
+            { value: 'bare', label: `At risk ${bare.length}` },
           ]}
         />
       }
     >
       {rows.length === 0 ? (
-        <p className="small ink3">Every group has a replica to spare, or one replica by choice.</p>
+        <p className="small ink3">Every replicated group survives the failure of a node.</p>
       ) : (
         <table>
           <caption className="vh">Groups</caption>
           <thead>
             <tr>
               <th>Streams</th>
-              <th>Spare replicas</th>
+              <th>Replicas</th>
               <th className="from-desk">Leader</th>
               <th className="from-desk from-1060">Group</th>
-              <th className="num from-desk">Furthest replica</th>
+              <th className="num from-desk">Replica lag</th>
             </tr>
           </thead>
           <tbody>
@@ -210,7 +210,7 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
                   <td className="num from-desk">
                     {found.state === 'solo' || found.state === 'lost' ? (
                       <span className="ink3">{found.state === 'lost' ? <Exact value="–" exact="without a leader nobody counts" /> : 'only one'}</span>
-                    ) : furthest === 0n ? <span className="ink3">in step</span> : <StateMark state="watch">{count(furthest)} entries</StateMark>}
+                    ) : furthest === 0n ? <span className="ink3">in sync</span> : <StateMark state="watch">{count(furthest)} entries</StateMark>}
                   </td>
                 </tr>
               );

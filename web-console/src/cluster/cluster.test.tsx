@@ -9,10 +9,10 @@ const A = `/accounts/${IDS.account}`;
 
 it('shows nodes by zone and the groups without a spare replica first', async () => {
   const { user } = renderApp(`${A}/cluster`, freightState());
-  expect(await screen.findByText(/No replica to spare for 1 stream/)).toBeTruthy();
+  expect(await screen.findByText(/One more failure stops writes to 1 stream/)).toBeTruthy();
   const table = screen.getByRole('table', { name: 'Groups' });
   expect(within(table).getAllByRole('row')[1]?.textContent).toContain('CUSTOMS_DECL');
-  await user.click(screen.getByRole('button', { name: 'No spare 1' }));
+  await user.click(screen.getByRole('button', { name: 'At risk 1' }));
   expect(within(screen.getByRole('table', { name: 'Groups' })).getAllByRole('row')).toHaveLength(2);
   expect(screen.getByText('eu-b-1').closest('li')?.textContent).toContain('behind');
 });

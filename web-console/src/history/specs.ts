@@ -49,10 +49,10 @@ export function accountCharts(account: Account): ChartSpec[] {
     trafficChart(account),
     { title: 'Bytes per second', lines: inAndOut('bytes'), show: sizeRate, limit: account.effective_rate_limits.bytes },
     { title: 'Connections', lines: one('connections', 'open'), show: amount, limit: account.limits.connections },
-    { title: 'Storage on file', lines: one('storage_bytes', 'used'), show: size, limit: stored.storage_bytes },
-    { title: 'Storage in memory', lines: one('memory_bytes', 'used'), show: size, limit: stored.memory_bytes },
+    { title: 'File storage', lines: one('storage_bytes', 'used'), show: size, limit: stored.storage_bytes },
+    { title: 'Memory storage', lines: one('memory_bytes', 'used'), show: size, limit: stored.memory_bytes },
     REDELIVERIES,
-    ...lag('furthest consumer'),
+    ...lag('slowest consumer'),
   ];
 }
 
@@ -62,7 +62,7 @@ export function streamCharts(stream: Stream | undefined): ChartSpec[] {
     REDELIVERIES,
     { title: 'Size', lines: one('storage_bytes', 'stored'), show: size, limit: stream?.max_bytes },
     { title: 'Messages kept', lines: one('messages', 'kept'), show: amount, limit: stream?.max_msgs },
-    ...lag('furthest consumer'),
+    ...lag('slowest consumer'),
   ];
 }
 

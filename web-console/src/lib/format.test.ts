@@ -17,18 +17,10 @@ describe('counts', () => {
 });
 
 describe('sizes', () => {
-  it('uses decimal units with three digits', () => {
-    expect(bytes(12_249_000_000)).toBe('12.2 GB');
-    expect(bytes(20_000_000_000)).toBe('20 GB');
-    expect(bytes(8_765_432_109_876_543)).toBe('8.7 PB');
-    expect(bytes(812)).toBe('812 B');
-    expect(bytes(0)).toBe('0 B');
-  });
-  it('shows a limit in the unit that it was stated in, and its use in the same kind', () => {
-    const limits = [10 * 2 ** 30, 200 * 2 ** 20, 1.5 * 2 ** 20, 65_536, 128_000, 512e6, 1e12];
-    expect(limits.map(bytes)).toEqual(['10 GiB', '200 MiB', '1.5 MiB', '64 KiB', '128 KB', '512 MB', '1 TB']);
-    expect(bytesOf(10.5e9, 10 * 2 ** 30)).toBe('9.77 GiB of 10 GiB');
-    expect(bytesOf(2 ** 30, 2e9)).toBe('1.0 GB of 2 GB');
+  it('uses binary units and rounds down', () => {
+    const sizes = [0, 1023, 65_536, 1.5 * 2 ** 20, 10 * 2 ** 30, 10 * 2 ** 30 - 9e9, 2 ** 50];
+    expect(sizes.map(bytes)).toEqual(['0 B', '1023 B', '64 KiB', '1.5 MiB', '10 GiB', '1.61 GiB', '1 PiB']);
+    expect(bytesOf(2 ** 30, 2e9)).toBe('1 GiB of 1.86 GiB');
   });
   it('knows no share of nothing', () => {
     expect(share(5, 0)).toBeNull();

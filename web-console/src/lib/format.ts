@@ -38,46 +38,21 @@ export function fitCount(value: Count | bigint): string {
   return (typeof value === 'bigint' ? value : big(value)) < 1_000_000_000n ? count(value) : shortCount(value);
 }
 
-const BYTE_UNITS = [
-  [1e18, 'EB'],
-  [1e15, 'PB'],
-  [1e12, 'TB'],
-  [1e9, 'GB'],
-  [1e6, 'MB'],
-  [1e3, 'KB'],
-] as const;
+const BYTE_UNITS = ['EiB', 'PiB', 'TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [1024 ** (6 - i), unit] as const);
 
-const BINARY_UNITS = ['PiB', 'TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [1024 ** (5 - i), unit] as const);
-
-/** Whether a size is round in KiB, MiB or GiB and not in KB, MB or GB. */
-function isBinary(size: number): boolean {
-  const [binary, decimal] = size < 2 ** 20 ? [2 ** 10, 1e3] : [2 ** 18, 1e6];
-  return Number.isSafeInteger(size) && size % binary === 0 && size % decimal !== 0;
-}
-
-/** A size in the kind of unit that it was stated in: 10 GiB, 20 GB. Any other has decimal units and three digits: 12.2 GB. */
+/** A size in binary units, rounded down as in the broker's refusals: 1.61 GiB. */
 export function bytes(value: Count | bigint): string {
-  return bytesLike(value, value);
-}
-
-/** "9.5 GiB of 10 GiB": use and limit in the same kind of unit. */
-export function bytesOf(used: Count | bigint, limit: Count | bigint): string {
-  return `${bytesLike(used, limit)} of ${bytes(limit)}`;
-}
-
-/** A size, rounded down, in the kind of unit that `like` is shown in. */
-export function bytesLike(value: Count | bigint, like: Count | bigint): string {
   const n = Number(typeof value === 'bigint' ? value : big(value));
-  const binary = isBinary(Number(like)) && BINARY_UNITS.find(([size]) => n >= size);
-  if (binary) return `${Math.floor((n / binary[0]) * 100) / 100} ${binary[1]}`;
-  for (const [size, unit] of BYTE_UNITS) {
-    if (n >= size) {
-      const scaled = n / size;
-      return `${Number.isInteger(scaled) ? scaled : threeDigits(scaled)} ${unit}`;
-    }
-  }
-  return `${n} B`;
+  const unit = BYTE_UNITS.find(([size]) => n >= size);
+  return unit ? `${Math.floor((n / unit[0]) * 100) / 100} ${unit[1]}` : `${n} B`;
 }
+
+/** "9.5 GiB of 10 GiB". */
+export function bytesOf(used: Count | bigint, limit: Count | bigint): string {
+  return `${bytes(used)} of ${bytes(limit)}`;
+}
+
+export const bytesLike: (value: Count | bigint, like: Count | bigint) => string = bytes;
 
 /** Every byte, for the tooltip beside a rounded size. */
 export function exactBytes(value: Count | bigint): string {

@@ -10,7 +10,7 @@ const cluster = (leader: string | null, ...replicas: [string, boolean, boolean, 
 
 it('survives one more loss while all three are in step', () => {
   const found = quorum(3, cluster('a1', ['c1', true, false], ['b1', true, false]));
-  expect(found).toMatchObject({ margin: 1, state: 'spare', word: '1 spare' });
+  expect(found).toMatchObject({ margin: 1, state: 'spare', word: '3/3 in sync' });
   expect(found.replicas.map((replica) => replica.name)).toEqual(['a1', 'b1', 'c1']);
 });
 
@@ -26,8 +26,8 @@ it('says how far a replica has got with a snapshot', () => {
   expect(quorum(3, copying).means).toContain('b1 is copying from the leader (0%)');
 });
 
-it('has none to spare while one is gone', () => {
-  expect(quorum(3, cluster('a1', ['b1', false, true], ['c1', true, false])).means).toContain('b1 is gone');
+it('has none to spare while one is offline', () => {
+  expect(quorum(3, cluster('a1', ['b1', false, true], ['c1', true, false])).means).toContain('b1 is offline');
 });
 
 it('is lost without a leader, or with two of three gone', () => {
@@ -40,7 +40,7 @@ it('still writes while both others only lag', () => {
 });
 
 it('survives two of five', () => {
-  expect(quorum(5, cluster('a1', ['a2', true, false], ['b1', true, false], ['b2', true, false], ['c1', true, false])).word).toBe('2 spare');
+  expect(quorum(5, cluster('a1', ['a2', true, false], ['b1', true, false], ['b2', true, false], ['c1', true, false])).word).toBe('5/5 in sync');
 });
 
 it('counts a replica without a node as missing', () => {

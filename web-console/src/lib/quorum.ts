@@ -22,7 +22,7 @@ export interface Quorum {
   /** How many more of them may be lost before writes stop; negative once they have stopped. */
   margin: number;
   state: 'solo' | 'spare' | 'bare' | 'lost' | 'unknown';
-  /** "1 spare", "no spare", "lost", "1 replica". */
+  /** "3/3 in sync", "no quorum", "1 replica". */
   word: string;
   /** The finding as a sentence. */
   means: string;
@@ -59,18 +59,19 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
   }
   const majority = Math.floor(size / 2) + 1;
   if (known.length === 0) {
-    return { size, replicas: known, margin: 0, state: 'unknown', word: `${size} replicas`, means: `${size} replicas. The broker tells nothing of them here.` };
+    return { size, replicas: known, margin: 0, state: 'unknown', word: `${size} replicas`, means: `${size} replicas. Their state is unknown.` };
   }
   const good = known.filter((replica) => replica.state === 'leader' || replica.state === 'current').length;
   // A leader answers for its majority: a replica that only lags still counts its votes, but is no spare.
   const margin = good - majority;
   if (!cluster?.leader || size - known.filter((replica) => replica.state === 'lost').length - missing(size, known) < majority) {
-    return { size, replicas: known, margin: Math.min(-1, margin), state: 'lost', word: 'lost', means: `Fewer than ${majority} of ${size} replicas are there: writes are refused, nothing acknowledged is lost.` };
+    return { size, replicas: known, margin: Math.min(-1, margin), state: 'lost', word: 'no quorum', means: `Fewer than ${majority} of ${size} replicas are online: writes are refused, nothing acknowledged is lost.` };
   }
+  const word = `${good}/${size} in sync`;
   if (margin <= 0) {
-    return { size, replicas: known, margin: 0, state: 'bare', word: 'no spare', means: `Writes go on, but no replica is to spare: ${whyBare(known, size)}. One more loss stops them.` };
+    return { size, replicas: known, margin: 0, state: 'bare', word, means: `One more failure stops writes: ${whyBare(known, size)}.` };
   }
-  return { size, replicas: known, margin, state: 'spare', word: `${margin} spare`, means: `A write counts once ${majority} of ${size} replicas have it. ${margin === 1 ? 'One more' : `${margin} more`} may be lost and writes go on.` };
+  return { size, replicas: known, margin, state: 'spare', word, means: `A write counts once ${majority} of ${size} replicas have it. ${margin === 1 ? 'One more' : `${margin} more`} may be lost and writes go on.` };
 }
 
 /** Says how far a replica that is not current has got. */
@@ -86,7 +87,7 @@ function missing(size: number, known: readonly ReplicaView[]): number {
 function whyBare(known: readonly ReplicaView[], size: number): string {
   const lost = known.filter((replica) => replica.state === 'lost').map((replica) => replica.name);
   const behind = known.filter((replica) => replica.state === 'behind').map(behindWords);
-  const parts = [...(lost.length ? [`${lost.join(' and ')} ${lost.length === 1 ? 'is' : 'are'} gone`] : []), ...behind];
+  const parts = [...(lost.length ? [`${lost.join(' and ')} ${lost.length === 1 ? 'is' : 'are'} offline`] : []), ...behind];
   if (known.length < size) parts.push(`${size - known.length} of ${size} ${size - known.length === 1 ? 'has' : 'have'} no node yet`);
   return parts.join(', ') || 'there are only as many as a majority needs';
 }

@@ -24,7 +24,7 @@ function fieldText(rate: Rate, amount: number): string {
   if (amount < 0) return '';
   if (rate !== 'bytes') return String(amount);
   const { text, unit } = sizeField(amount, 'B');
-  return text.includes(' ') ? text : `${text} ${unit}`;
+  return `${text} ${unit}`;
 }
 
 export function toRateForm(limits: RateLimits): RateForm {

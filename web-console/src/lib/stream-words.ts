@@ -26,7 +26,7 @@ export function retentionWords(stream: Pick<Stream, 'retention' | 'max_age'>): s
   return `${stream.retention}${age}`;
 }
 
-/** "Keeps 7 d or 20 GB, drops the oldest first". */
+/** "Keeps 7 d or 20 GiB, drops the oldest first". */
 export function keepsWords(stream: Stream): string {
   const bounds = [
     parseDuration(stream.max_age) ? durationShort(stream.max_age) : null,
@@ -39,13 +39,13 @@ export function keepsWords(stream: Stream): string {
         ? `Keeps ${bounds.join(' or ')}`
         : 'Keeps everything'
       : stream.retention === 'interest'
-        ? 'Keeps while consumers want it'
-        : 'Keeps until one worker acks';
+        ? 'Keeps messages until all consumers ack'
+        : 'Keeps messages until one worker acks';
   if (stream.max_bytes < 0 && stream.max_msgs < 0) return what;
   return `${what}, ${stream.discard === 'old' ? 'drops the oldest first' : 'refuses new ones when full'}`;
 }
 
-/** "older than 7 days or beyond the newest 2 GB"; empty for a stream that archives nothing. */
+/** "older than 7 days or beyond the newest 2 GiB"; empty for a stream that archives nothing. */
 export function archivedWords(afterMs: number | null, localBytes: number | null): string {
   return [afterMs && `older than ${durationWords(afterMs)}`, localBytes && `beyond the newest ${bytes(localBytes)}`].filter(Boolean).join(' or ');
 }

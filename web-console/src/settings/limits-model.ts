@@ -29,15 +29,15 @@ export interface LimitRow {
 export const LIMITS: readonly LimitRow[] = [
   { field: 'connections', name: 'Connections', effect: 'New clients are refused.', size: false },
   { field: 'subscriptions', name: 'Subscriptions', effect: 'New subscriptions are refused.', size: false },
-  { field: 'payload_bytes', name: 'Largest message', effect: 'The publisher is disconnected.', size: true },
-  { field: 'js.storage_bytes', name: 'Storage on file', effect: 'Publishing to file streams is refused.', size: true },
-  { field: 'js.memory_bytes', name: 'Storage in memory', effect: 'Publishing to memory streams is refused.', size: true },
+  { field: 'payload_bytes', name: 'Maximum message size', effect: 'The publisher is disconnected.', size: true },
+  { field: 'js.storage_bytes', name: 'File storage', effect: 'Publishing to file streams is refused.', size: true },
+  { field: 'js.memory_bytes', name: 'Memory storage', effect: 'Publishing to memory streams is refused.', size: true },
   { field: 'archive_bytes', name: 'Archive', effect: 'Messages stay on disk; publishing may be refused.', size: true },
   { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused.', size: false },
   { field: 'js.consumers', name: 'Consumers', effect: 'New consumers are refused.', size: false },
   { field: 'js.max_ack_pending', name: 'Unacknowledged per consumer', effect: 'Larger values are refused.', size: false },
-  { field: 'js.storage_max_stream_bytes', name: 'Largest stream on file', effect: 'Larger streams are refused.', size: true },
-  { field: 'js.memory_max_stream_bytes', name: 'Largest stream in memory', effect: 'Larger streams are refused.', size: true },
+  { field: 'js.storage_max_stream_bytes', name: 'Maximum file stream size', effect: 'Larger streams are refused.', size: true },
+  { field: 'js.memory_max_stream_bytes', name: 'Maximum memory stream size', effect: 'Larger streams are refused.', size: true },
   { field: 'exports', name: 'Exports', effect: 'New exports are refused.', size: false },
   { field: 'imports', name: 'Imports', effect: 'New imports are refused.', size: false },
 ];
@@ -77,7 +77,7 @@ export interface LimitForm {
 }
 
 export function toLimitForm(value: number, size: boolean): LimitForm {
-  if (size) return sizeField(value, 'MB');
+  if (size) return sizeField(value, 'MiB');
   return { text: value < 0 || !Number.isSafeInteger(value) ? '' : String(value), unit: 'B' };
 }
 

@@ -3,7 +3,7 @@ import { numberAndUnit, plainText, times } from './decimal';
 import { ambiguous, EMPTY, type Reading, saysNothing, tidy, value, wrong } from './reading';
 
 /** The units offered beside a field, for a number typed without one. */
-export const SIZE_UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
+export const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'KB', 'MB', 'GB', 'TB'] as const;
 export type SizeUnit = (typeof SIZE_UNITS)[number];
 
 const PREFIXES = ['kilo', 'mega', 'giga', 'tera', 'peta', 'exa'];
@@ -47,10 +47,10 @@ export function readSize(typed: string, bare: SizeUnit): Reading<number> {
 
 /** "10 GiB (10,737,418,240 bytes)". */
 export function sizeWords(size: number): string {
-  return size < 1000 ? bytes(size) : `${bytes(size)} (${exactBytes(size)})`;
+  return size < 1024 ? bytes(size) : `${bytes(size)} (${exactBytes(size)})`;
 }
 
-const EXACT_UNITS = ['TiB', 'TB', 'GiB', 'GB', 'MiB', 'MB', 'KiB', 'KB'];
+const EXACT_UNITS = ['TiB', 'TB', 'GiB', 'GB', 'MiB', 'MB', 'KiB', 'KB'] as const;
 
 /**
  * What a field shows of a stored size: a whole number of the largest unit that fits. A negative size is no limit, and
@@ -60,7 +60,5 @@ export function sizeField(size: number, fallback: SizeUnit): { text: string; uni
   if (size < 0 || !Number.isSafeInteger(size)) return { text: '', unit: fallback };
   const factorOf = (unit: string) => Number(FACTORS.get(unit.toLowerCase()));
   const unit = EXACT_UNITS.find((name) => size > 0 && size % factorOf(name) === 0) ?? 'B';
-  const offered = SIZE_UNITS.find((name) => name === unit);
-  const number = size / factorOf(unit);
-  return offered ? { text: String(number), unit: offered } : { text: `${number} ${unit}`, unit: fallback };
+  return { text: String(size / factorOf(unit)), unit };
 }

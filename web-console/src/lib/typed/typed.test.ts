@@ -91,7 +91,7 @@ describe('sizes', () => {
   );
 
   it('shows a stored size in the unit that it was set in', () => {
-    expect(sizeField(10_737_418_240, 'MB').text).toBe('10 GiB');
+    expect(sizeField(10_737_418_240, 'MB')).toEqual({ text: '10', unit: 'GiB' });
     expect(sizeField(20e9, 'MB')).toEqual({ text: '20', unit: 'GB' });
   });
 });
