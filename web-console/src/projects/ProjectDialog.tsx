@@ -41,7 +41,7 @@ export function ProjectDialog({ org, project, onClose }: Props): React.ReactElem
       opened
       onClose={onClose}
       title={project ? `Edit project ${project.name}` : 'Create project'}
-      lead="A project groups accounts, for roles, budgets and metrics."
+      lead="A project groups accounts, for roles, budgets and metrics. By default, its streams get three replicas where the service has three zones."
       act={project ? 'Save project' : 'Create project'}
       blocked={slugProblem(name)}
       call={save.call}
@@ -65,7 +65,7 @@ export function ProjectDialog({ org, project, onClose }: Props): React.ReactElem
           { value: 'development', label: 'Development' },
           { value: 'production', label: 'Production' },
         ]}
-        help="In production, new accounts, streams and buckets are protected from deletion, and streams get three replicas where the service has three zones."
+        help="In production, new accounts, streams and buckets are protected from deletion."
       />
     </FormDialog>
   );

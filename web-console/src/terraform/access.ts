@@ -19,7 +19,7 @@ const jetStream: readonly Attribute[] = [
   flag('max_bytes_required', null),
 ];
 
-export const PROJECT: readonly Attribute[] = [needed('name'), description, text('environment', { default: 'development' }), number('min_replicas', 1), flag('deletion_protection', null)];
+export const PROJECT: readonly Attribute[] = [needed('name'), description, text('environment', { default: 'development' }), { ...number('min_replicas'), when: (project) => project.min_replicas !== (Number(project.max_replicas) >= 3 ? 3 : 1) }, flag('deletion_protection', null)];
 
 export const ACCOUNT: readonly Attribute[] = [
   needed('name'),

@@ -41,7 +41,7 @@ public class DefaultReplicas {
         return Math.min(MOST, most.orElse(production));
     }
 
-    /** The minimum of the project that sign-up makes. */
+    /** The minimum of a new project, from sign-up or the API. */
     public int signupMinimum() {
         return signupMinimum.orElse(most() >= ZONES ? ZONES : 1);
     }

@@ -118,8 +118,8 @@ public class ProjectResource {
 
             @Doc(
                     value = "Replicas of a new stream or bucket in its accounts when the creator names no number, "
-                            + "over this API or from a client: 3 in a production project where the service has three "
-                            + "zones, otherwise 1, and never less than `min_replicas`.",
+                            + "over this API or from a client: `min_replicas`, and at least 3 in a production project "
+                            + "where the service has three zones.",
                     minimum = 1,
                     maximum = 5)
             int defaultReplicas,
@@ -164,7 +164,8 @@ public class ProjectResource {
                     value = "Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower "
                             + "number from a NATS client. One replica stays possible with an explicit `num_replicas: 1`"
                             + " in this API, or with stream metadata `penstock.single_replica: \"true\"`. Existing "
-                            + "streams keep their replicas. At most as many as the service has zones. 1 when left out.",
+                            + "streams keep their replicas. At most as many as the service has zones. By default 3 where "
+                            + "it has three zones, otherwise 1.",
                     minimum = 1,
                     maximum = 5)
             Integer minReplicas) {}
@@ -230,7 +231,8 @@ public class ProjectResource {
         row.description = form.description() == null ? "" : form.description();
         row.environment = form.environment() == null ? "development" : form.environment();
         row.deletionProtection = form.deletionProtection() != null && form.deletionProtection();
-        row.minReplicas = form.minReplicas() == null ? 1 : replicas.checkedMinimum(form.minReplicas());
+        row.minReplicas =
+                form.minReplicas() == null ? replicas.signupMinimum() : replicas.checkedMinimum(form.minReplicas());
         projects.flush();
         return Outcome.of(view(row, 0)).audited("project.created", "/v1/projects/" + row.id, Map.of("name", row.name));
     }
