@@ -54,7 +54,7 @@ test('a new user signs up, gets a credential once, is seen connecting and keeps 
 
 test('signing out ends the session and says what stays connected', async ({ page, state, url }) => {
   await page.goto(url + A);
-  await page.getByRole('button', { name: /Your account/ }).click();
+  await page.getByRole('button', { name: /Your profile/ }).click();
   await page.getByRole('menuitem', { name: 'Sign out' }).click();
   await expect(page.getByRole('heading', { name: 'You are signed out' })).toBeVisible();
   expect(state.session).toBe(false);

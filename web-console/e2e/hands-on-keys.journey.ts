@@ -73,7 +73,7 @@ test('a dialog keeps the focus while it is open and gives it back', async ({ pag
 test('dark is kept over a reload and needs no injected style', async ({ page, url }) => {
   const answer = await page.goto(`${url}${A}`);
   expect(answer?.headers()['content-security-policy']).toBe(CONTENT_SECURITY_POLICY);
-  await page.getByRole('button', { name: /Your account/ }).click();
+  await page.getByRole('button', { name: /Your profile/ }).click();
   await page.getByRole('menuitem', { name: 'Dark' }).click();
   await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', 'dark');
   await page.reload();

@@ -12,6 +12,7 @@ import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
 import { historyRoutes } from './routes/history';
 import { advisorRoutes } from './routes/advisor';
+import { movedRoutes } from './routes/organisation';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
@@ -22,6 +23,8 @@ import { tabSearch } from './routes/tab-search';
 export interface Crumb {
   text: string;
   mono?: boolean;
+  /** The address has only an id, so the name of the page replaces the text once it is known. */
+  named?: boolean;
 }
 
 declare module '@tanstack/react-router' {
@@ -113,22 +116,6 @@ const deadLetters = createRoute({
   component: lazyRouteComponent(() => import('./dead-letters/DeadLettersPage'), 'DeadLettersPage'),
 });
 
-const members = createRoute({
-  getParentRoute: () => account,
-  path: '/members',
-  staticData: { crumb: { text: 'Members' } },
-  validateSearch: tabSearch('invitations', 'roles'),
-  component: lazyRouteComponent(() => import('./members/MembersPage'), 'MembersPage'),
-});
-
-const serviceAccounts = createRoute({
-  getParentRoute: () => account,
-  path: '/service-accounts',
-  staticData: { crumb: { text: 'Service accounts' } },
-  validateSearch: tabSearch('personal', 'tokens'),
-  component: lazyRouteComponent(() => import('./service-accounts/ServiceAccountsPage'), 'ServiceAccountsPage'),
-});
-
 const sharing = createRoute({
   getParentRoute: () => account,
   path: '/sharing',
@@ -150,23 +137,6 @@ const cluster = createRoute({
   path: '/cluster',
   staticData: { crumb: { text: 'Cluster' } },
   component: lazyRouteComponent(() => import('./cluster/ClusterPage'), 'ClusterPage'),
-});
-
-export interface AuditSearch {
-  /** Such as stream.deleted. */
-  action?: string;
-  since?: '1h' | '24h' | '7d';
-}
-
-const audit = createRoute({
-  getParentRoute: () => account,
-  path: '/audit',
-  staticData: { crumb: { text: 'Audit log' } },
-  validateSearch: (search: Record<string, unknown>): AuditSearch => ({
-    ...(typeof search.action === 'string' && search.action ? { action: search.action } : {}),
-    ...(search.since === '1h' || search.since === '24h' || search.since === '7d' ? { since: search.since } : {}),
-  }),
-  component: lazyRouteComponent(() => import('./audit/AuditPage'), 'AuditPage'),
 });
 
 const routeTree = root.addChildren([
@@ -204,11 +174,9 @@ const routeTree = root.addChildren([
     connectorRoutes,
     schemaRoutes,
     sharing,
-    members,
-    serviceAccounts,
     cluster,
     settings,
-    audit,
+    ...movedRoutes,
   ]),
 ]);
 

@@ -2,6 +2,7 @@ import { jetstream } from '@nats-io/jetstream';
 import { headers } from '@nats-io/transport-node';
 import { ask } from '../support/questions.ts';
 import { confirmByName, expect, test } from '../support/tenants.ts';
+import { goThrough } from '../support/navigation.ts';
 
 test('a poison message fails three times, is found, redriven and acknowledged', async ({ owner }) => {
   await owner.call('POST', `/accounts/${owner.account}/streams`, { name: 'IMAGES', subjects: ['images.>'] });
@@ -42,7 +43,7 @@ test('a poison message fails three times, is found, redriven and acknowledged', 
   await expect.poll(async () => (await (await js.streams.get('DEAD_LETTERS')).info()).state.messages).toBe(2);
 
   const { answered } = await ask(owner);
-  await page.getByRole('link', { name: 'Dead letters', exact: true }).click();
+  await goThrough(page, 'Consumers', 'Dead letters');
   const list = page.getByRole('table', { name: 'Dead letters', exact: true });
   await expect(list.getByRole('row', { name: /Terminated/ })).toContainText('unknown format');
   await list.getByText('Out of deliveries').click();

@@ -7,6 +7,7 @@ import { countClicks } from '../support/clicks.ts';
 import { expectRoundTrip, nats } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
 import { addresses } from '../support/stack.ts';
+import { goThrough } from '../support/navigation.ts';
 
 test('sign-up to the first kept message takes six clicks; then a project and an account are made', async ({ page }) => {
   const clicks = await countClicks(page);
@@ -25,7 +26,7 @@ test('sign-up to the first kept message takes six clicks; then a project and an 
   await expect(page.getByText('All four done')).toBeVisible();
   expect(clicks()).toBe(6);
 
-  await page.getByRole('link', { name: 'Projects' }).click();
+  await goThrough(page, 'Organisation');
   await page.getByRole('button', { name: 'Create project' }).click();
   const form = page.getByRole('dialog');
   await form.getByLabel('Name').fill('Shop');

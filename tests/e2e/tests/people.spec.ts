@@ -3,6 +3,7 @@ import { landedIn, person, signIn } from '../support/person.ts';
 import { ask } from '../support/questions.ts';
 import { addresses } from '../support/stack.ts';
 import { expect, test } from '../support/tenants.ts';
+import { goThrough } from '../support/navigation.ts';
 
 test('a colleague invited as viewer joins with one password, signs in again, and starts an organisation', async ({
   owner,
@@ -10,7 +11,7 @@ test('a colleague invited as viewer joins with one password, signs in again, and
 }) => {
   const colleague = person('colleague');
   const { page, answered } = await ask(owner);
-  await page.getByRole('link', { name: 'Members' }).click();
+  await goThrough(page, 'Organisation', 'Members');
   await page.getByRole('button', { name: 'Invite member' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('E-mail address').fill(colleague.email);

@@ -3,6 +3,7 @@ import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/trans
 import { ask, expect, test } from '../support/questions.ts';
 import { addresses } from '../support/stack.ts';
 import { confirmByName, type Tenant } from '../support/tenants.ts';
+import { goThrough } from '../support/navigation.ts';
 
 interface Issued {
   creds: string;
@@ -29,7 +30,7 @@ test('who is connected, and a kick', async ({ shop }) => {
   await (await jetstream(picker).consumers.get('ORDERS', 'picking')).next();
 
   const { page, answered } = await ask(shop);
-  await page.getByRole('link', { name: 'Connections', exact: true }).first().click();
+  await goThrough(page, 'Clients');
   const table = page.getByRole('table', { name: 'Connections', exact: true });
   await expect(table.getByRole('row', { name: /packer/ })).toContainText('warehouse');
   await expect(table).not.toContainText('penstock-control-plane');
@@ -52,7 +53,7 @@ test('revoke a credential and see the effect', async ({ shop }) => {
   const importers = await Promise.all([client(creds, 'importer-1'), client(creds, 'importer-2')]);
 
   const { page, answered } = await ask(shop);
-  await page.getByRole('link', { name: 'Connections', exact: true }).first().click();
+  await goThrough(page, 'Clients');
   await page.getByRole('link', { name: 'importer-1' }).click();
   await page.getByRole('button', { name: 'Revoke credential' }).click();
   await expect(page.getByRole('dialog')).toContainText('2 connections will be closed');

@@ -6,8 +6,7 @@ import { Objm } from '@nats-io/obj';
 import type { Page } from '@playwright/test';
 import { seriousFindings } from '../support/axe.ts';
 import { ask, expect, order, test } from '../support/questions.ts';
-
-const inNavigation = (page: Page, name: string) => page.getByRole('navigation').getByRole('link', { name }).first();
+import { goThrough } from '../support/navigation.ts';
 
 async function downloaded(page: Page, start: () => Promise<void>): Promise<Buffer> {
   const [download] = await Promise.all([page.waitForEvent('download'), start()]);
@@ -17,7 +16,7 @@ async function downloaded(page: Page, start: () => Promise<void>): Promise<Buffe
 test('find the order with a given id', async ({ shop }) => {
   const { id } = order(1234);
   const { page, answered } = await ask(shop);
-  await inNavigation(page, 'Streams').click();
+  await goThrough(page, 'Streams');
   await page.getByRole('link', { name: 'ORDERS', exact: true }).click();
   await expect(page.getByRole('button', { name: /^Show message/ }).nth(3)).toBeInViewport();
   await page.getByLabel('Search messages').click();
@@ -45,7 +44,7 @@ test('upload and download an object', async ({ shop }) => {
   });
   const content = randomBytes(3_000_000);
   const { page, answered } = await ask(shop);
-  await inNavigation(page, 'Object buckets').click();
+  await goThrough(page, 'Buckets', 'Object buckets');
   await page.getByRole('link', { name: 'invoices', exact: true }).click();
   const [chooser] = await Promise.all([
     page.waitForEvent('filechooser'),

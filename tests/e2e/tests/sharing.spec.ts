@@ -1,5 +1,6 @@
 import { ask } from '../support/questions.ts';
 import { confirmByName, expect, listen, test } from '../support/tenants.ts';
+import { goThrough } from '../support/navigation.ts';
 
 test.describe.configure({ mode: 'serial' });
 
@@ -8,7 +9,7 @@ test('share a subject with a second tenant: it arrives there and nowhere else', 
   const { public_key: guestKey } = await guest.call<{ public_key: string }>('GET', `/accounts/${guest.account}`);
 
   const { page, answered } = await ask(owner);
-  await page.getByRole('link', { name: 'Sharing' }).click();
+  await goThrough(page, 'Access', 'Sharing');
   await page.getByRole('button', { name: 'Create export' }).first().click();
   const form = page.getByRole('dialog');
   await form.getByLabel('Name').fill('order-events');
@@ -16,12 +17,13 @@ test('share a subject with a second tenant: it arrives there and nowhere else', 
   await form.getByLabel('Share it with an account now').check();
   await form.getByLabel('Public key of the account').fill(guestKey);
   await form.getByRole('button', { name: 'Create export' }).click();
+  await expect(form).toBeHidden();
+  await answered();
   await page.getByRole('button', { name: 'order-events' }).click();
   await expect(page.getByText('waits for the other account')).toBeVisible();
-  await answered();
 
   const { page: theirs, answered: imported } = await ask(guest);
-  await theirs.getByRole('link', { name: 'Sharing' }).click();
+  await goThrough(theirs, 'Access', 'Sharing');
   await theirs.getByRole('tab', { name: /Offers/ }).click();
   await theirs.getByRole('button', { name: 'Accept order-events' }).click();
   const importing = theirs.getByRole('dialog');
@@ -29,9 +31,9 @@ test('share a subject with a second tenant: it arrives there and nowhere else', 
   await importing.getByLabel(/Subject here/).fill('from.owner.>');
   await importing.getByRole('button', { name: 'Create import' }).click();
   await expect(importing).toBeHidden();
+  await imported();
   await theirs.getByRole('tab', { name: /Imports/ }).click();
   await expect(theirs.getByRole('row', { name: /order-events/ })).toContainText('works');
-  await imported();
   await expect(page.getByText('accepted', { exact: true })).toBeVisible();
 
   const clients = await Promise.all([owner.connect(), guest.connect(), stranger.connect()]);

@@ -1,5 +1,5 @@
 import { IDS } from '../../testing/ids';
-import { A, opens, type Shot, whileReading } from './shot';
+import { A, opens, ORG, type Shot, whileReading } from './shot';
 import { threeStreamsTooFew } from '../../testing/stated';
 
 /** Users, keys, sharing, people and settings. */
@@ -45,24 +45,24 @@ export const ACCESS: readonly Shot[] = [
   { name: 'sharing-import', path: `${A}/sharing?tab=imports`, act: async (page) => {
     await page.getByRole('button', { name: 'Create import' }).click();
   } },
-  { name: 'members', path: `${A}/members` },
-  { name: 'members-invitations', path: `${A}/members?tab=invitations` },
-  { name: 'members-roles', path: `${A}/members?tab=roles` },
-  { name: 'members-invite', path: `${A}/members`, act: async (page) => {
+  { name: 'members', path: `${ORG}/members` },
+  { name: 'members-invitations', path: `${ORG}/members?tab=invitations` },
+  { name: 'members-roles', path: `${ORG}/members?tab=roles` },
+  { name: 'members-invite', path: `${ORG}/members`, act: async (page) => {
     await page.getByRole('button', { name: 'Invite member' }).click();
     await page.getByLabel('E-mail address').fill('noor@meridian-freight.example');
   } },
-  { name: 'service-accounts', path: `${A}/service-accounts`, act: async (page) => {
+  { name: 'service-accounts', path: `${ORG}/service-accounts`, act: async (page) => {
     await page.getByRole('button', { name: 'ci', exact: true }).click();
     await page.getByText('deploy', { exact: true }).waitFor();
   } },
-  { name: 'tokens-all', path: `${A}/service-accounts?tab=tokens` },
-  { name: 'token-create', path: `${A}/service-accounts`, act: async (page) => {
+  { name: 'tokens-all', path: `${ORG}/service-accounts?tab=tokens` },
+  { name: 'token-create', path: `${ORG}/service-accounts`, act: async (page) => {
     await page.getByRole('button', { name: 'ci', exact: true }).click();
     await page.getByRole('button', { name: 'Create token' }).click();
     await page.getByLabel('Name').fill('release');
   } },
-  { name: 'token-ready', path: `${A}/service-accounts?tab=personal`, act: async (page) => {
+  { name: 'token-ready', path: `${ORG}/service-accounts?tab=personal`, act: async (page) => {
     await page.getByRole('button', { name: 'Create personal token' }).click();
     await page.getByLabel('Name').fill('laptop-2');
     await page.getByRole('radio', { name: /Read all/ }).click();
@@ -116,16 +116,16 @@ export const ACCESS: readonly Shot[] = [
     await page.getByRole('dialog').waitFor();
   } },
   { name: 'sharing-import-delete', path: `${A}/sharing?tab=imports`, act: opens('Delete rates') },
-  { name: 'members-role', path: `${A}/members`, act: opens('Change role of Ruben Aalto') },
-  { name: 'members-remove', path: `${A}/members`, act: opens('Remove Ruben Aalto') },
-  { name: 'members-invitations-empty', path: `${A}/members?tab=invitations`, state: 'fresh' },
-  { name: 'members-give-role', path: `${A}/members?tab=roles`, act: opens('Give role') },
-  { name: 'service-accounts-empty', path: `${A}/service-accounts`, state: 'fresh' },
-  { name: 'tokens-personal', path: `${A}/service-accounts?tab=personal` },
-  { name: 'tokens-personal-empty', path: `${A}/service-accounts?tab=personal`, state: 'fresh' },
-  { name: 'service-account-create', path: `${A}/service-accounts`, act: opens('Create service account') },
-  { name: 'token-rotate', path: `${A}/service-accounts?tab=tokens`, act: opens('Rotate deploy') },
-  { name: 'token-revoke', path: `${A}/service-accounts?tab=tokens`, act: opens('Revoke deploy') },
+  { name: 'members-role', path: `${ORG}/members`, act: opens('Change role of Ruben Aalto') },
+  { name: 'members-remove', path: `${ORG}/members`, act: opens('Remove Ruben Aalto') },
+  { name: 'members-invitations-empty', path: `${ORG}/members?tab=invitations`, state: 'fresh' },
+  { name: 'members-give-role', path: `${ORG}/members?tab=roles`, act: opens('Give role') },
+  { name: 'service-accounts-empty', path: `${ORG}/service-accounts`, state: 'fresh' },
+  { name: 'tokens-personal', path: `${ORG}/service-accounts?tab=personal` },
+  { name: 'tokens-personal-empty', path: `${ORG}/service-accounts?tab=personal`, state: 'fresh' },
+  { name: 'service-account-create', path: `${ORG}/service-accounts`, act: opens('Create service account') },
+  { name: 'token-rotate', path: `${ORG}/service-accounts?tab=tokens`, act: opens('Rotate deploy') },
+  { name: 'token-revoke', path: `${ORG}/service-accounts?tab=tokens`, act: opens('Revoke deploy') },
   { name: 'settings-fresh', path: `${A}/settings`, state: 'fresh' },
   { name: 'settings-rename', path: `${A}/settings`, act: opens('Rename') },
   { name: 'settings-permissions', path: `${A}/settings`, act: opens('Change permissions') },

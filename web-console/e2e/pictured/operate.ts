@@ -1,4 +1,4 @@
-import { A, fromMenu, type Shot } from './shot';
+import { A, fromMenu, ORG, type Shot } from './shot';
 import { lostOrders } from '../../testing/stated';
 
 /** Overview, cluster, audit log and the frame around every page. */
@@ -8,8 +8,8 @@ export const OPERATE: readonly Shot[] = [
   { name: 'cluster', path: `${A}/cluster` },
   { name: 'cluster-lost', path: `${A}/cluster`, before: lostOrders },
   { name: 'cluster-empty', path: `${A}/cluster`, state: 'fresh' },
-  { name: 'audit-filtered', before: (api) => (api.state.audit = []), path: `${A}/audit?action=stream.deleted&since=1h` },
-  { name: 'audit', path: `${A}/audit` },
+  { name: 'audit-filtered', before: (api) => (api.state.audit = []), path: `${ORG}/audit?action=stream.deleted&since=1h` },
+  { name: 'audit', path: `${ORG}/audit` },
   { name: 'palette', path: `${A}/streams`, act: async (page) => {
     await page.keyboard.press('Control+k');
     await page.getByRole('combobox').fill('ord');
@@ -24,12 +24,12 @@ export const OPERATE: readonly Shot[] = [
     else await page.getByRole('button', { name: /Switch account/ }).click();
   } },
   { name: 'person-menu', path: `${A}/streams`, act: async (page) => {
-    await page.getByRole('button', { name: /Your account/ }).click();
+    await page.getByRole('button', { name: /Your profile/ }).click();
     await page.getByRole('menuitem', { name: 'Dark' }).waitFor();
   } },
   { name: 'overview-error', path: A, before: (api) => api.faults.push({ method: 'GET', path: /\/overview$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' }) },
   { name: 'cluster-error', path: `${A}/cluster`, before: (api) => api.faults.push({ method: 'GET', path: /\/cluster$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for its nodes and got no answer in 5 s.' }) },
-  { name: 'audit-empty', path: `${A}/audit`, state: 'fresh' },
+  { name: 'audit-empty', path: `${ORG}/audit`, state: 'fresh' },
   { name: 'account-switcher', path: `${A}/streams`, anew: true, act: async (page) => {
     const drawer = page.getByRole('button', { name: 'Open navigation' });
     if (await drawer.isVisible()) await drawer.click();

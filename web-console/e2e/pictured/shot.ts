@@ -4,6 +4,7 @@ import { IDS } from '../../testing/ids';
 
 /** Where the pages of the pictured account are. */
 export const A = `/accounts/${IDS.account}`;
+export const ORG = `/orgs/${IDS.org}`;
 
 /** One page in one state. */
 export interface Shot {

@@ -1,7 +1,7 @@
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { asApiError } from '../api/error';
 import { useAudit } from '../api/queries';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { AuditTable } from './AuditTable';
 import { Button } from '../ui/Button';
 import { ErrorPanel } from '../ui/ErrorPanel';
@@ -29,9 +29,8 @@ const ACTIONS: Record<string, readonly string[]> = {
 const words = (action: string) => action.replace(/[._]/g, ' ');
 
 export function AuditPage() {
-  const { org } = useHere();
-  const { account } = useParams({ from: '/accounts/$account/audit' });
-  const search = useSearch({ from: '/accounts/$account/audit' });
+  const { org } = useOrgHere();
+  const search = useSearch({ from: '/orgs/$org/audit' });
   const navigate = useNavigate();
   const filtered = Boolean(search.action || search.since);
   const query = useAudit(org.id, { ...(search.action ? { action: search.action } : {}), ...(search.since ? { sinceMs: SINCE[search.since] } : {}) });
@@ -41,8 +40,8 @@ export function AuditPage() {
   const go = (change: { action?: string | undefined; since?: keyof typeof SINCE | undefined }) => {
     const next = { ...search, ...change };
     void navigate({
-      to: '/accounts/$account/audit',
-      params: { account },
+      to: '/orgs/$org/audit',
+      params: { org: org.id },
       search: { ...(next.action ? { action: next.action } : {}), ...(next.since && next.since !== 'all' ? { since: next.since } : {}) },
       replace: true,
     });

@@ -22,7 +22,7 @@ export function AccountSwitcher() {
     );
     const byProject = new Map<string, typeof found>();
     for (const entry of found) {
-      const key = `${entry.org.name}, ${entry.project.name}`;
+      const key = `${entry.org.name}, project ${entry.project.name}`;
       byProject.set(key, [...(byProject.get(key) ?? []), entry]);
     }
     return [...byProject];
@@ -52,13 +52,10 @@ export function AccountSwitcher() {
           type="button"
           className="account-button"
           data-account-switcher
-          aria-label={`${here.account.name} ${here.org.name}, ${here.project.name}. Switch account`}
+          aria-label={`Project ${here.project.name} Account ${here.account.name}, in ${here.org.name}. Switch account`}
           onClick={() => setOpened(!opened)}
         >
-          <b className="cut">{here.account.name}</b>{' '}
-          <small className="cut">
-            {here.org.name}, {here.project.name}
-          </small>
+          <small>Project</small> <span className="cut small">{here.project.name}</span> <small>Account</small> <b className="cut">{here.account.name}</b>
           <IconSelector size={16} stroke={1.6} aria-hidden="true" />
         </button>
       </Popover.Target>
@@ -67,6 +64,7 @@ export function AccountSwitcher() {
           <span className="vh">Filter accounts</span>
           <input id={id} data-autofocus placeholder="Account, project or organisation" value={query} onChange={(event) => setQuery(event.target.value)} />
         </label>
+        <p className="menu-label">Accounts</p>
         <div className="tree">
           {groups.map(([name, entries]) => (
             <div key={name}>

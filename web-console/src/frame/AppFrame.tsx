@@ -1,5 +1,5 @@
 import { Link, useMatches, useParams } from '@tanstack/react-router';
-import { lazy, Suspense, useEffect } from 'react';
+import { type ComponentProps, lazy, Suspense, useEffect } from 'react';
 import { setPrefs } from '../lib/prefs';
 import { AccountRequirement, OutsideSso, Requirement } from '../sign-in/gates';
 import { RemedyProvider } from '../ui/Remedy';
@@ -10,6 +10,7 @@ import { NavBody } from './Nav';
 import { RegionNotice } from '../regions/RegionNotice';
 import { openPalette } from './palette-store';
 import { useAllowedIn } from './permissions';
+import { SectionTabs } from './SectionTabs';
 import { Shell } from './Shell';
 import { Shortcuts } from './Shortcuts';
 
@@ -37,8 +38,8 @@ function AccountPlace() {
   );
 }
 
-/** The frame with the navigation of one account. `orgWide` is for a page about its whole organisation. */
-export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: boolean }) {
+/** The frame of one account, with its palette. Pages about the organisation or the person replace some of its parts. */
+export function AccountShell({ here, ...parts }: { here: Here } & Partial<ComponentProps<typeof Shell>>) {
   const mayBill = useAllowedIn(here.org.id, 'billing:read');
   const account = here.account.id;
   useEffect(() => setPrefs({ account }), [account]);
@@ -49,14 +50,16 @@ export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: 
           me={here.me}
           navLabel="Account"
           nav={(onGo) => <NavBody onGo={onGo} />}
-          place={orgWide ? <li>{here.org.name}</li> : <AccountPlace />}
+          place={<AccountPlace />}
           banner={
             <>
-              <AccountBanner orgWide={orgWide} />
-              {orgWide ? null : <RegionNotice accountId={account} />}
+              <AccountBanner orgWide={false} />
+              <RegionNotice accountId={account} />
             </>
           }
+          tabs={<SectionTabs account={account} />}
           onPalette={openPalette}
+          {...parts}
         />
         <Suspense>
           <Palette />

@@ -30,7 +30,7 @@ export function NoEntry({ title, children }: { title: string; children: ReactNod
         <h1 className="h2">{title}</h1>
         <p className="ink2">{children}</p>
         <a className="btn primary" href="/">
-          Go to your account
+          Open the console
         </a>
       </div>
     </Boot>

@@ -12,7 +12,7 @@ import { noteDone } from '../ui/done-notes';
 import type { Crumb } from '../router';
 import { signOut } from './session';
 
-function Breadcrumb({ place }: { place: React.ReactNode }) {
+function Breadcrumb({ place, pageName }: { place: React.ReactNode; pageName?: string }) {
   const matches = useMatches();
   const crumbs: { crumb: Crumb; path: string }[] = [];
   for (const match of matches) {
@@ -35,7 +35,7 @@ function Breadcrumb({ place }: { place: React.ReactNode }) {
               </Link>
             ) : (
               <span aria-current="page" className={crumb.mono ? 'mono cut' : 'cut'}>
-                {crumb.text}
+                {(crumb.named && pageName) || crumb.text}
               </span>
             )}
           </li>
@@ -59,7 +59,7 @@ function LiveControl() {
         </Button>
       </Menu.Target>
       <Menu.Dropdown>
-        <Menu.Label>Read values again</Menu.Label>
+        <Menu.Label>Refresh</Menu.Label>
         {([5, 30, 0] as const).map((seconds) => (
           <Menu.Item key={seconds} data-autofocus={seconds === 5 || undefined} onClick={() => setPrefs({ refreshSeconds: seconds })}>
             {seconds === 0 ? 'Off' : `Every ${seconds} s`}
@@ -74,7 +74,7 @@ function LiveControl() {
 const SCHEMES: [MantineColorScheme, string, typeof IconSun][] = [
   ['light', 'Light', IconSun],
   ['dark', 'Dark', IconMoon],
-  ['auto', 'As the system', IconDeviceDesktop],
+  ['auto', 'System', IconDeviceDesktop],
 ];
 
 function Person({ me }: { me: Me }) {
@@ -87,7 +87,7 @@ function Person({ me }: { me: Me }) {
   return (
     <Menu {...menuLook} position="bottom-end">
       <Menu.Target>
-        <Button look="ghost" square className="person" aria-label={`${initials}. Your account, ${me.user.name || me.user.email}`}>
+        <Button look="ghost" square className="person" aria-label={`${initials}. Your profile, ${me.user.name || me.user.email}`}>
           {initials}
         </Button>
       </Menu.Target>
@@ -121,14 +121,14 @@ function Person({ me }: { me: Me }) {
   );
 }
 
-export function Header({ me, place, onPalette, onDrawer }: { me: Me; place: React.ReactNode; onPalette?: () => void; onDrawer: () => void }) {
+export function Header({ me, place, pageName, onPalette, onDrawer }: { me: Me; place: React.ReactNode; pageName?: string; onPalette?: () => void; onDrawer: () => void }) {
   const { zone } = usePrefs();
   return (
     <header className="topbar">
       <Button look="ghost" square className="only-drawer" aria-label="Open navigation" onClick={onDrawer}>
         <IconMenu2 size={18} stroke={1.6} aria-hidden="true" />
       </Button>
-      <Breadcrumb place={place} />
+      <Breadcrumb place={place} pageName={pageName} />
       <LiveControl />
       <Button
         look="ghost"

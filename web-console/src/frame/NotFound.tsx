@@ -15,7 +15,7 @@ export function NotFound() {
           Nothing is at <span className="mono break">{window.location.pathname}</span>. The link may be old or cut off.
         </p>
         <a className="btn primary" href="/">
-          Go to your account
+          Open the console
         </a>
       </div>
     </main>

@@ -1,14 +1,14 @@
-import { Link, useParams } from '@tanstack/react-router';
+import { useParams } from '@tanstack/react-router';
 import { usePrefs } from '../lib/prefs';
 import { OutsideSso, Requirement } from '../sign-in/gates';
-import { Brand } from '../ui/Page';
 import { AccountShell } from './AppFrame';
-import { OrgBanner } from './Banner';
+import { AccountBanner, OrgBanner } from './Banner';
 import { Entrance, NoEntry } from './Entrance';
-import { OrgNav } from './Nav';
+import { OrgProvider } from './here';
+import { OrgNav } from './OrgNav';
 import { Shell } from './Shell';
 
-/** The frame of an organisation's pages. It keeps the navigation of the account that was open last, if there is one. */
+/** The frame of an organisation's pages. It keeps the palette of the account that was open last, if there is one. */
 export function OrgFrame() {
   const { org: id } = useParams({ from: '/orgs/$org' });
   const last = usePrefs().account;
@@ -27,23 +27,19 @@ export function OrgFrame() {
         }
         const own = accounts.filter((entry) => entry.org.id === id);
         const open = own.find((entry) => entry.account.id === last) ?? own[0];
-        if (open) return <AccountShell here={{ me, ...open }} orgWide />;
-        const nav = (onGo?: () => void) => (
-          <div className="nav-body">
-            <Link className="brand" to="/" onClick={onGo}>
-              <Brand />
-            </Link>
-            <OrgNav org={id} onGo={onGo} />
-          </div>
-        );
+        const parts = {
+          navLabel: 'Organisation',
+          nav: (onGo?: () => void) => <OrgNav org={org} account={open?.account} onGo={onGo} />,
+          place: <li>{org.name}</li>,
+        };
         return (
-          <Shell
-            me={me}
-            navLabel="Organisation"
-            nav={nav}
-            place={<li>{org.name}</li>}
-            banner={<OrgBanner org={id} />}
-          />
+          <OrgProvider value={{ me, org }}>
+            {open ? (
+              <AccountShell here={{ me, ...open }} {...parts} banner={<AccountBanner orgWide />} />
+            ) : (
+              <Shell me={me} {...parts} banner={<OrgBanner org={id} />} />
+            )}
+          </OrgProvider>
         );
       }}
     </Entrance>

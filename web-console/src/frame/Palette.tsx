@@ -2,7 +2,7 @@ import { useMantineColorScheme } from '@mantine/core';
 import { Spotlight, useSpotlight } from '@mantine/spotlight';
 import { IconArrowRight, IconBolt, IconHelp, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
 import { useQueryClient } from '@tanstack/react-query';
-import { useNavigate } from '@tanstack/react-router';
+import { type NavigateOptions, useNavigate } from '@tanstack/react-router';
 import { useEffect, useId, useMemo } from 'react';
 import { useStreams, useTree } from '../api/queries';
 import type { Consumer } from '../api/types';
@@ -10,7 +10,9 @@ import { useHelpEntries } from '../help/use-help-entries';
 import { bytes } from '../lib/format';
 import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
-import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
+import { ACCOUNT_SECTIONS } from './account-pages';
+import { isBillingPage, ORG_PAGES } from './org-pages';
+import { type Destination, TASKS } from './palette-tasks';
 import { type Entry, GROUPS, search } from './palette-match';
 import { paletteStore } from './palette-store';
 import { useAllowedInOrganization } from './permissions';
@@ -18,6 +20,14 @@ import { signOut } from './session';
 import { useFocusBack, useInertPage } from '../ui/Dialog';
 
 const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHorizontal, Help: IconHelp } as const;
+
+const PAGES: Destination[] = [
+  ...ACCOUNT_SECTIONS.flatMap(({ text, pages }) => pages.map((page) => ({ ...page, keywords: `${text} ${page.keywords}` }))),
+  { to: '/accounts/$account/get-started', text: 'Get started' },
+  ...ORG_PAGES.map(({ to, text, keywords }) => ({ to, text, keywords })),
+  ...BILLING_PAGES.slice(1).map(({ to, name }) => ({ to, text: name })),
+  { to: '/profile', text: 'Profile', keywords: 'change name e-mail email password' },
+];
 
 function useEntries(): Entry[] {
   const here = useHere();
@@ -31,17 +41,10 @@ function useEntries(): Entry[] {
   const { setColorScheme } = useMantineColorScheme({ keepTransitions: true });
 
   return useMemo(() => {
-    const params = { account };
-    const page = (text: string, to: AccountPage): Entry => ({
-      id: to,
-      group: 'Go to',
-      text,
-      kind: 'page',
-      run: () => void navigate({ to, params }),
-    });
-    const orgEntries = [{ to: '/orgs/$org/projects', name: 'Projects' } as const, { to: '/orgs/$org/limits', name: 'Limits' } as const, { to: '/orgs/$org/sign-in', name: 'Sign-in' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
-      ({ to, name }): Entry => ({ id: to, group: 'Go to', text: name, kind: 'page', run: () => void navigate({ to, params: { org } }) }),
-    );
+    const entriesOf = (group: Entry['group'], destinations: readonly Destination[]) =>
+      destinations
+        .filter(({ to }) => mayBill || !isBillingPage(to))
+        .map(({ text, keywords, ...place }): Entry => ({ id: `${group}/${text}`, group, text, keywords, run: () => void navigate({ ...place, params: { account, org } } as NavigateOptions) }));
     const streamEntries = (streams.data?.data ?? []).map(
       (stream): Entry => ({
         id: `stream/${stream.name}`,
@@ -79,29 +82,18 @@ function useEntries(): Entry[] {
           group: 'Accounts',
           text: entry.account.name,
           mono: true,
-          kind: `${entry.org.name}, ${entry.project.name}`,
+          kind: `${entry.org.name}, project ${entry.project.name}`,
           run: () => void navigate({ to: '/accounts/$account', params: { account: entry.account.id } }),
         }),
       );
     return [
-      ...ACCOUNT_PAGES.map(({ text, to }) => page(text === 'Service accounts' ? 'Service accounts and tokens' : text, to)),
-      page('Get started', '/accounts/$account/get-started'),
-      ...orgEntries,
-      { id: '/profile', group: 'Go to', text: 'Profile', keywords: 'name e-mail email password', run: () => void navigate({ to: '/profile' }) },
+      ...entriesOf('Go to', PAGES),
       ...streamEntries,
       ...consumerEntries,
-      { id: 'run/stream', group: 'Run', text: 'Create stream', run: () => void navigate({ to: '/accounts/$account/streams/~new', params }) },
-      {
-        id: 'run/credential',
-        group: 'Run',
-        text: 'Create credential',
-        run: () => void navigate({ to: '/accounts/$account/credentials', params, search: { create: true } }),
-      },
-      { id: 'run/kv', group: 'Run', text: 'Create KV bucket', run: () => void navigate({ to: '/accounts/$account/kv/~new', params }) },
-      { id: 'run/object', group: 'Run', text: 'Create object bucket', run: () => void navigate({ to: '/accounts/$account/objects/~new', params }) },
+      ...entriesOf('Run', TASKS),
       { id: 'run/light', group: 'Run', text: 'Use light colours', keywords: 'theme appearance', run: () => setColorScheme('light') },
       { id: 'run/dark', group: 'Run', text: 'Use dark colours', keywords: 'theme appearance', run: () => setColorScheme('dark') },
-      { id: 'run/out', group: 'Run', text: 'Sign out', run: () => void signOut() },
+      { id: 'run/out', group: 'Run', text: 'Sign out', keywords: 'logout', run: () => void signOut() },
       ...accounts,
     ];
   }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
@@ -130,7 +122,7 @@ function PaletteBody() {
           aria-controls={`${id}-list`}
           aria-activedescendant={hits[selected] ? `${id}-${selected}` : undefined}
           aria-label="Go to or run"
-          placeholder="Go to a page, stream or account, or run"
+          placeholder="Find a page, task, stream or account"
           autoComplete="off"
           spellCheck={false}
         />
@@ -152,7 +144,7 @@ function PaletteBody() {
                         <span className={entry.mono ? 'mono' : undefined}>
                           {pieces.map((piece, i) => (piece.hit ? <mark key={i}>{piece.text}</mark> : <span key={i}>{piece.text}</span>))}
                         </span>{' '}
-                        {entry.kind && entry.kind !== 'page' ? <span className="ink3 small">{entry.kind}</span> : null}
+                        {entry.kind ? <span className="ink3 small">{entry.kind}</span> : null}
                       </span>
                       <span className="tiny ink3 line">
                         {entry.more}
@@ -190,6 +182,8 @@ export function Palette() {
   const { opened } = useSpotlight(paletteStore);
   useInertPage(opened);
   useFocusBack(opened);
+  // Spotlight clears the query after it has faded out, which a move to another frame cuts short.
+  useEffect(() => () => paletteStore.updateState((state) => ({ ...state, query: '' })), []);
   return (
     <Spotlight.Root
       unstyled

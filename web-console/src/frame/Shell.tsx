@@ -4,6 +4,7 @@ import { useContact } from '../api/query-client';
 import type { Me } from '../api/types';
 import { Button } from '../ui/Button';
 import { Overlay } from '../ui/Overlay';
+import { PageNameProvider } from '../ui/Page';
 import { Note } from '../ui/states';
 import { Header } from './Header';
 import { goToLogin } from './session';
@@ -16,7 +17,9 @@ interface Props {
   /** The list items of the breadcrumb that come before those of the route. */
   place: ReactNode;
   banner?: ReactNode;
+  tabs?: ReactNode;
   onPalette?: () => void;
+  children?: ReactNode;
 }
 
 function SessionEnded() {
@@ -33,9 +36,10 @@ function SessionEnded() {
 }
 
 /** Navigation, header, at most one banner, and the page of the route. */
-export function Shell({ me, navLabel, nav, place, banner, onPalette }: Props) {
+export function Shell({ me, navLabel, nav, place, banner, tabs, onPalette, children = <Outlet /> }: Props) {
   const { signedOut } = useContact();
   const [drawer, setDrawer] = useState(false);
+  const [pageName, setPageName] = useState<string>();
   const close = () => setDrawer(false);
   return (
     <>
@@ -47,10 +51,11 @@ export function Shell({ me, navLabel, nav, place, banner, onPalette }: Props) {
           {nav()}
         </nav>
         <div className="main-column">
-          <Header me={me} place={place} onPalette={onPalette} onDrawer={() => setDrawer(true)} />
+          <Header me={me} place={place} pageName={pageName} onPalette={onPalette} onDrawer={() => setDrawer(true)} />
           <main className="page" id="main" tabIndex={-1} style={{ outline: 0 }}>
+            {tabs}
             {signedOut ? <SessionEnded /> : banner}
-            <Outlet />
+            <PageNameProvider value={setPageName}>{children}</PageNameProvider>
           </main>
         </div>
       </div>

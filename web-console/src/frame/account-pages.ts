@@ -1,55 +1,111 @@
 import {
+  IconActivity,
   IconArrowsExchange,
   IconArrowsSplit2,
-  IconBell,
   IconBox,
-  IconBraces,
-  IconBuildingFactory2,
-  IconBulb,
-  IconChartLine,
   IconCpu,
-  IconHistory,
-  IconId,
   IconKey,
   IconLayoutDashboard,
-  IconMailExclamation,
   IconPlugConnected,
-  IconRobot,
   IconSend,
-  IconServer2,
   IconSettings,
-  IconShare,
   IconStack2,
-  IconTopologyStar3,
-  IconUsers,
 } from '@tabler/icons-react';
 
-/** The pages of an account, in the order and groups of the navigation. The palette offers them too. */
-export const ACCOUNT_PAGES = [
-  { group: null, to: '/accounts/$account', text: 'Overview', icon: IconLayoutDashboard },
-  { group: null, to: '/accounts/$account/connect', text: 'Connect', icon: IconPlugConnected },
-  { group: 'Data', to: '/accounts/$account/streams', text: 'Streams', icon: IconStack2 },
-  { group: 'Data', to: '/accounts/$account/consumers', text: 'Consumers', icon: IconArrowsSplit2 },
-  { group: 'Data', to: '/accounts/$account/messages', text: 'Publish and watch', icon: IconSend },
-  { group: 'Data', to: '/accounts/$account/kv', text: 'KV buckets', icon: IconKey },
-  { group: 'Data', to: '/accounts/$account/objects', text: 'Object buckets', icon: IconBox },
-  { group: 'Data', to: '/accounts/$account/dead-letters', text: 'Dead letters', icon: IconMailExclamation },
-  { group: 'Data', to: '/accounts/$account/schemas', text: 'Schemas', icon: IconBraces },
-  { group: 'Data', to: '/accounts/$account/connectors', text: 'Connectors', icon: IconArrowsExchange },
-  { group: 'Access', to: '/accounts/$account/credentials', text: 'Users and keys', icon: IconId },
-  { group: 'Access', to: '/accounts/$account/sharing', text: 'Sharing', icon: IconShare },
-  { group: 'Access', to: '/accounts/$account/connections', text: 'Connections', icon: IconTopologyStar3 },
-  { group: 'Access', to: '/accounts/$account/edge-sites', text: 'Edge sites', icon: IconBuildingFactory2 },
-  { group: 'Access', to: '/accounts/$account/mqtt', text: 'MQTT', icon: IconCpu },
-  { group: 'Access', to: '/accounts/$account/members', text: 'Members', icon: IconUsers },
-  { group: 'Access', to: '/accounts/$account/service-accounts', text: 'Service accounts', icon: IconRobot },
-  { group: 'Operate', to: '/accounts/$account/metrics', text: 'Metrics', icon: IconChartLine },
-  { group: 'Operate', to: '/accounts/$account/advisor', text: 'Advisor', icon: IconBulb },
-  { group: 'Operate', to: '/accounts/$account/alerts', text: 'Alerts', icon: IconBell },
-  { group: 'Operate', to: '/accounts/$account/cluster', text: 'Cluster', icon: IconServer2 },
-  { group: 'Operate', to: '/accounts/$account/audit', text: 'Audit log', icon: IconHistory },
-  { group: 'Operate', to: '/accounts/$account/settings', text: 'Settings', icon: IconSettings },
+const ACCOUNT = '/accounts/$account';
+
+/** The entries of an account's navigation. An entry opens its first page, and its pages are tabs. The palette also searches the keywords. */
+export const ACCOUNT_SECTIONS = [
+  {
+    text: 'Overview',
+    icon: IconLayoutDashboard,
+    pages: [{ to: ACCOUNT, text: 'Overview', keywords: 'home dashboard' }],
+  },
+  {
+    text: 'Streams',
+    icon: IconStack2,
+    pages: [
+      { to: `${ACCOUNT}/streams`, text: 'Streams', keywords: 'jetstream topics queues retention purge' },
+      { to: `${ACCOUNT}/streams/~snapshots`, text: 'Snapshots', keywords: 'backups' },
+      { to: `${ACCOUNT}/schemas`, text: 'Schemas', keywords: 'registry avro protobuf json validation' },
+    ],
+  },
+  {
+    text: 'Consumers',
+    icon: IconArrowsSplit2,
+    pages: [
+      { to: `${ACCOUNT}/consumers`, text: 'Consumers', keywords: 'lag backlog workers stuck' },
+      { to: `${ACCOUNT}/dead-letters`, text: 'Dead letters', keywords: 'dlq redrive retry failed messages' },
+    ],
+  },
+  {
+    text: 'Buckets',
+    icon: IconBox,
+    pages: [
+      { to: `${ACCOUNT}/kv`, text: 'KV buckets', keywords: 'key-value store' },
+      { to: `${ACCOUNT}/objects`, text: 'Object buckets', keywords: 'files blobs upload store' },
+    ],
+  },
+  {
+    text: 'Publish and watch',
+    icon: IconSend,
+    pages: [{ to: `${ACCOUNT}/messages`, text: 'Publish and watch', keywords: 'send subscribe tail request messages' }],
+  },
+  {
+    text: 'Connectors',
+    icon: IconArrowsExchange,
+    pages: [{ to: `${ACCOUNT}/connectors`, text: 'Connectors', keywords: 'kafka rabbitmq webhooks integrations' }],
+  },
+  {
+    text: 'MQTT',
+    icon: IconCpu,
+    pages: [{ to: `${ACCOUNT}/mqtt`, text: 'MQTT', keywords: 'iot devices sessions retained' }],
+  },
+  {
+    text: 'Clients',
+    icon: IconPlugConnected,
+    pages: [
+      { to: `${ACCOUNT}/connections`, text: 'Connections', keywords: 'clients disconnects kick' },
+      { to: `${ACCOUNT}/connect`, text: 'Connect', keywords: 'client server url endpoint address snippet sdk' },
+      { to: `${ACCOUNT}/edge-sites`, text: 'Edge sites', keywords: 'leafnodes' },
+    ],
+  },
+  {
+    text: 'Access',
+    icon: IconKey,
+    pages: [
+      {
+        to: `${ACCOUNT}/credentials`,
+        text: 'Users and keys',
+        keywords: 'credentials creds jwt nkey acl permissions revoke',
+      },
+      { to: `${ACCOUNT}/sharing`, text: 'Sharing', keywords: 'share exports imports' },
+    ],
+  },
+  {
+    text: 'Monitoring',
+    icon: IconActivity,
+    pages: [
+      { to: `${ACCOUNT}/advisor`, text: 'Advisor', keywords: 'problems health findings warnings' },
+      { to: `${ACCOUNT}/alerts`, text: 'Alerts', keywords: 'alarms' },
+      { to: `${ACCOUNT}/metrics`, text: 'Metrics', keywords: 'charts graphs prometheus grafana throughput' },
+      { to: `${ACCOUNT}/cluster`, text: 'Cluster', keywords: 'nodes zones replicas' },
+    ],
+  },
+  {
+    text: 'Settings',
+    icon: IconSettings,
+    pages: [
+      { to: `${ACCOUNT}/settings`, text: 'Settings', keywords: 'regions subject mappings rate limits delete account' },
+    ],
+  },
 ] as const;
 
-/** Pages of an account that need no more than the account. */
-export type AccountPage = (typeof ACCOUNT_PAGES)[number]['to'] | '/accounts/$account/get-started';
+export type AccountSection = (typeof ACCOUNT_SECTIONS)[number];
+
+/** The entry that a route such as /accounts/$account/kv/$bucket belongs to. */
+export function sectionOf(route: string): AccountSection | undefined {
+  return ACCOUNT_SECTIONS.find(({ pages }) =>
+    pages.some(({ to }) => route === to || (to !== ACCOUNT && route.startsWith(`${to}/`))),
+  );
+}

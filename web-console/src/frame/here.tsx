@@ -18,3 +18,14 @@ export function useHere(): Here {
   if (!here) throw new Error('useHere is used outside the frame of an account');
   return here;
 }
+
+const OrgContext = createContext<Pick<Here, 'me' | 'org'> | null>(null);
+
+export const OrgProvider = OrgContext.Provider;
+
+/** For the pages of an organisation, which may have no account. */
+export function useOrgHere(): Pick<Here, 'me' | 'org'> {
+  const here = useContext(OrgContext);
+  if (!here) throw new Error('useOrgHere is used outside the frame of an organisation');
+  return here;
+}

@@ -5,7 +5,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useProjects, useServiceAccounts } from '../api/resources';
 import type { Member, Role, RoleAssignment } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { roleMeans, ROLES } from '../lib/roles';
@@ -24,7 +24,7 @@ import { ScopeField } from './InviteDialog';
 
 /** Who has which role where, people and service accounts alike. */
 export function AssignmentsTab({ query, members, blocked }: { query: UseQueryResult<RoleAssignment[]>; members: readonly Member[]; blocked: string | null }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const { zone } = usePrefs();
   const now = useNow(10_000);
   const refresh = useRefresh();
@@ -107,7 +107,7 @@ export function AssignmentsTab({ query, members, blocked }: { query: UseQueryRes
 }
 
 export function GiveDialog({ opened, onClose, members, to }: { opened: boolean; onClose: () => void; members: readonly Member[]; to?: string }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const call = useCall();
   const accounts = useServiceAccounts(org.id, opened);

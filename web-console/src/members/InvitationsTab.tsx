@@ -4,7 +4,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useProjects } from '../api/resources';
 import type { Invitation } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useCall } from '../lib/use-call';
@@ -25,7 +25,7 @@ const STATE: Record<Invitation['state'], [State, string]> = {
 };
 
 export function InvitationsTab({ query, blocked, onInvite }: { query: UseQueryResult<Invitation[]>; blocked: string | null; onInvite: () => void }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const { zone } = usePrefs();
   const now = useNow(10_000);
   const refresh = useRefresh();

@@ -3,7 +3,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useProjects } from '../api/resources';
 import type { Member, Role } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { emailProblem, roleMeans, ROLES } from '../lib/roles';
 import { useCall } from '../lib/use-call';
 import { Choice } from '../ui/Field';
@@ -13,7 +13,7 @@ import { noteDone } from '../ui/done-notes';
 
 /** The whole organisation, or one of its projects. */
 export function ScopeField({ value, onChange, help }: { value: string; onChange: (value: string) => void; help?: string }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const projects = useProjects(org.id);
   return (
     <SelectField
@@ -27,7 +27,7 @@ export function ScopeField({ value, onChange, help }: { value: string; onChange:
 }
 
 export function InviteDialog({ opened, onClose, members }: { opened: boolean; onClose: () => void; members: readonly Member[] }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const call = useCall();
   const [email, setEmail] = useState('');

@@ -1,9 +1,9 @@
 import { IconPlus } from '@tabler/icons-react';
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useInvitations, useMembers, useRoleAssignments } from '../api/resources';
-import { useDenied } from '../frame/permissions';
-import { useHere } from '../frame/here';
+import { useDeniedInOrg } from '../frame/permissions';
+import { useOrgHere } from '../frame/here';
 import { plural } from '../lib/format';
 import { Button } from '../ui/Button';
 import { PageHead } from '../ui/Page';
@@ -14,15 +14,14 @@ import { InviteDialog } from './InviteDialog';
 import { MembersTable } from './MembersTable';
 
 export function MembersPage() {
-  const { account } = useParams({ from: '/accounts/$account/members' });
-  const { tab } = useSearch({ from: '/accounts/$account/members' });
-  const { org } = useHere();
+  const { tab } = useSearch({ from: '/orgs/$org/members' });
+  const { org } = useOrgHere();
   const navigate = useNavigate();
   const members = useMembers(org.id);
   const invitations = useInvitations(org.id);
   const assignments = useRoleAssignments(org.id, tab === 'roles');
   const [inviting, setInviting] = useState(false);
-  const no = useDenied('members:write');
+  const no = useDeniedInOrg('members:write');
   const pending = (invitations.data ?? []).filter((entry) => entry.state === 'pending').length;
 
   return (
@@ -48,7 +47,7 @@ export function MembersPage() {
         tabs={{ Members: undefined, Invitations: 'invitations', Roles: 'roles' }}
         chosen={tab}
         counts={{ Members: members.data?.length, Invitations: pending || undefined }}
-        onChoose={(value) => void navigate({ to: '/accounts/$account/members', params: { account }, search: value ? { tab: value as 'invitations' | 'roles' } : {}, replace: true })}
+        onChoose={(value) => void navigate({ to: '/orgs/$org/members', params: { org: org.id }, search: value ? { tab: value as 'invitations' | 'roles' } : {}, replace: true })}
       >
         {(name) =>
           name === 'Members' ? (

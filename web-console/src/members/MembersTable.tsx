@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import type { Member, Role } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { roleMeans, ROLES } from '../lib/roles';
@@ -31,7 +31,7 @@ export function keepsOwner(member: Member, all: readonly Member[]): string | nul
 }
 
 export function MembersTable({ query, blocked }: Props) {
-  const { org, me } = useHere();
+  const { org, me } = useOrgHere();
   const { zone } = usePrefs();
   const now = useNow(10_000);
   const refresh = useRefresh();
@@ -111,7 +111,7 @@ export function MembersTable({ query, blocked }: Props) {
 }
 
 function RoleDialog({ member, onClose }: { member: Member; onClose: () => void }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const call = useCall();
   const [role, setRole] = useState<Role>(member.role ?? 'viewer');

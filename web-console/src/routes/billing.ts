@@ -3,12 +3,8 @@ import type { Standing } from '../billing/billing-types';
 import { STATES } from '../billing/model/standing';
 import { usageSearch } from '../billing/model/usage-search';
 import { root } from '../root-route';
-
-const org = createRoute({
-  getParentRoute: () => root,
-  path: '/orgs/$org',
-  component: lazyRouteComponent(() => import('../frame/OrgFrame'), 'OrgFrame'),
-});
+import { peopleRoutes } from './organisation';
+import { org } from './parents';
 
 const limits = createRoute({
   getParentRoute: () => org,
@@ -27,7 +23,7 @@ const projects = createRoute({
 const signIn = createRoute({
   getParentRoute: () => org,
   path: '/sign-in',
-  staticData: { crumb: { text: 'Sign-in' } },
+  staticData: { crumb: { text: 'Sign-in security' } },
   component: lazyRouteComponent(() => import('../sign-in/SignInPage'), 'SignInPage'),
 });
 
@@ -80,7 +76,7 @@ const invoiceList = createRoute({
 const invoice = createRoute({
   getParentRoute: () => invoices,
   path: '/$invoice',
-  staticData: { crumb: { text: 'Invoice' } },
+  staticData: { crumb: { text: 'Invoice', named: true } },
   component: lazyRouteComponent(() => import('../billing/InvoicePage'), 'InvoicePage'),
 });
 
@@ -95,13 +91,14 @@ const orgHome = createRoute({
   getParentRoute: () => org,
   path: '/',
   beforeLoad: ({ params }) => {
-    throw redirect({ to: '/orgs/$org/limits', params, replace: true });
+    throw redirect({ to: '/orgs/$org/projects', params, replace: true });
   },
 });
 
 export const orgRoutes = org.addChildren([
   projects,
   orgHome,
+  ...peopleRoutes,
   limits,
   signIn,
   billing.addChildren([month, usage, plan, budgets, invoices.addChildren([invoiceList, invoice]), details]),
@@ -140,7 +137,7 @@ const tenantList = createRoute({
 const tenant = createRoute({
   getParentRoute: () => tenants,
   path: '/$org',
-  staticData: { crumb: { text: 'Tenant' } },
+  staticData: { crumb: { text: 'Tenant', named: true } },
   component: lazyRouteComponent(() => import('../staff/TenantPage'), 'TenantPage'),
 });
 

@@ -23,14 +23,14 @@ const create = createRoute({
 const detail = createRoute({
   getParentRoute: () => connectors,
   path: '/$connector',
-  staticData: { crumb: { text: 'Connector' } },
+  staticData: { crumb: { text: 'Connector', named: true } },
   component: lazyRouteComponent(() => import('../connectors/ConnectorPage'), 'ConnectorPage'),
 });
 
 const edit = createRoute({
   getParentRoute: () => connectors,
   path: '/$connector/edit',
-  staticData: { crumb: { text: 'Edit' } },
+  staticData: { crumb: { text: 'Edit', named: true } },
   component: lazyRouteComponent(() => import('../connectors/ConnectorEditPage'), 'ConnectorEditPage'),
 });
 

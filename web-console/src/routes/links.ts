@@ -39,7 +39,7 @@ const edgeSiteList = createRoute({
 const edgeSite = createRoute({
   getParentRoute: () => edgeSites,
   path: '/$site',
-  staticData: { crumb: { text: 'Site' } },
+  staticData: { crumb: { text: 'Site', named: true } },
   component: lazyRouteComponent(() => import('../edge-sites/EdgeSitePage'), 'EdgeSitePage'),
 });
 

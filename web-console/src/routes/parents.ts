@@ -2,6 +2,12 @@ import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { nameToSegment, segmentToName } from './route-names';
 import { root } from '../root-route';
 
+export const org = createRoute({
+  getParentRoute: () => root,
+  path: '/orgs/$org',
+  component: lazyRouteComponent(() => import('../frame/OrgFrame'), 'OrgFrame'),
+});
+
 export const account = createRoute({
   getParentRoute: () => root,
   path: '/accounts/$account',

@@ -1,12 +1,12 @@
 import { IconPlus } from '@tabler/icons-react';
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useMyTokens, useOrgTokens, useServiceAccounts } from '../api/resources';
 import type { ApiTokenResult, ServiceAccount } from '../api/types';
-import { useHere } from '../frame/here';
-import { useDenied } from '../frame/permissions';
+import { useOrgHere } from '../frame/here';
+import { useDeniedInOrg } from '../frame/permissions';
 import { plural } from '../lib/format';
 import { slugProblem } from '../lib/roles';
 import { useCall } from '../lib/use-call';
@@ -25,9 +25,8 @@ import { TokenDialog } from './TokenDialog';
 import { TokensTable } from './TokensTable';
 
 export function ServiceAccountsPage() {
-  const { account } = useParams({ from: '/accounts/$account/service-accounts' });
-  const { tab } = useSearch({ from: '/accounts/$account/service-accounts' });
-  const { org } = useHere();
+  const { tab } = useSearch({ from: '/orgs/$org/service-accounts' });
+  const { org } = useOrgHere();
   const navigate = useNavigate();
   const accounts = useServiceAccounts(org.id);
   const mine = useMyTokens(tab === 'personal');
@@ -35,7 +34,7 @@ export function ServiceAccountsPage() {
   const [creating, setCreating] = useState(false);
   const [tokenFor, setTokenFor] = useState<ServiceAccount | 'me' | null>(null);
   const [made, setMade] = useState<ApiTokenResult | null>(null);
-  const no = useDenied('service_accounts:write');
+  const no = useDeniedInOrg('service_accounts:write');
   const create =
     tab === 'personal' ? (
       <Button look="primary" onClick={() => setTokenFor('me')}>
@@ -67,7 +66,7 @@ export function ServiceAccountsPage() {
         tabs={{ 'Service accounts': undefined, 'My tokens': 'personal', 'All tokens': 'tokens' }}
         chosen={tab}
         counts={{ 'Service accounts': accounts.data?.length }}
-        onChoose={(value) => void navigate({ to: '/accounts/$account/service-accounts', params: { account }, search: value ? { tab: value as 'personal' | 'tokens' } : {}, replace: true })}
+        onChoose={(value) => void navigate({ to: '/orgs/$org/service-accounts', params: { org: org.id }, search: value ? { tab: value as 'personal' | 'tokens' } : {}, replace: true })}
       >
         {(name) =>
           name === 'Service accounts' ? (
@@ -135,7 +134,7 @@ export function ServiceAccountsPage() {
 }
 
 function CreateDialog({ taken, onClose }: { taken: readonly string[]; onClose: () => void }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const call = useCall();
   const [name, setName] = useState('');

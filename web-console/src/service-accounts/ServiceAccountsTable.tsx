@@ -3,7 +3,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useMembers, useProjects, useRoleAssignments, useTokens } from '../api/resources';
 import type { ApiTokenResult, ServiceAccount } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { count, exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useCall } from '../lib/use-call';
@@ -31,7 +31,7 @@ interface Props {
 const idOf = (entry: ServiceAccount) => entry.id;
 
 export function ServiceAccountsTable({ rows, blocked, onToken, onRotated }: Props) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const { zone } = usePrefs();
   const now = useNow(10_000);
   const refresh = useRefresh();
@@ -104,7 +104,7 @@ export function ServiceAccountsTable({ rows, blocked, onToken, onRotated }: Prop
 }
 
 function Detail({ entry, blocked, onToken, onDelete, onRotated }: { entry: ServiceAccount; blocked: string | null; onToken: () => void; onDelete: () => void; onRotated: (result: ApiTokenResult) => void }) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const tokens = useTokens(entry.id);
   const assignments = useRoleAssignments(org.id);

@@ -3,7 +3,7 @@ import { api, body } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useProjects } from '../api/resources';
 import type { ApiTokenResult, TokenScope } from '../api/types';
-import { useHere } from '../frame/here';
+import { useOrgHere } from '../frame/here';
 import { EMPTY_TOKEN, SCOPE_ROWS, type TokenForm, tokenErrors, toToken } from '../lib/scopes';
 import { useCall } from '../lib/use-call';
 import { Choice, Field } from '../ui/Field';
@@ -66,7 +66,7 @@ function ScopeGrid({ scopes, onChange }: { scopes: readonly TokenScope[]; onChan
 
 /** Makes a token of a service account, or one's own. The secret goes to the caller once and is kept nowhere. */
 export function TokenDialog({ owner, taken, onClose, onMade }: Props) {
-  const { org } = useHere();
+  const { org } = useOrgHere();
   const refresh = useRefresh();
   const projects = useProjects(org.id);
   const call = useCall();

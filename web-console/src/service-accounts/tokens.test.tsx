@@ -4,7 +4,7 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
 
-const A = `/accounts/${IDS.account}/service-accounts`;
+const A = `/orgs/${IDS.org}/service-accounts`;
 const SECRET = /pst_sat_7Wz2TESTING/;
 
 async function createToken() {

@@ -1,9 +1,10 @@
 import { Link } from '@tanstack/react-router';
 import { type ReactElement, type ReactNode, useState } from 'react';
 import type { Me } from '../api/types';
-import { Entrance } from '../frame/Entrance';
+import { PersonalFrame } from '../frame/PersonalFrame';
 import { Button } from '../ui/Button';
-import { PasswordButton, Sheet } from './parts';
+import { PageHead } from '../ui/Page';
+import { PasswordButton } from './parts';
 import { DeleteDialog, EmailDialog, NameDialog, PasswordDialog } from './ProfileDialogs';
 
 const DIALOGS = { name: NameDialog, email: EmailDialog, password: PasswordDialog, delete: DeleteDialog };
@@ -58,9 +59,6 @@ function Profile({ me }: { me: Me }): ReactElement {
           </Row>
         </>
       )}
-      <p className="small">
-        <Link to="/">Back to your account</Link>
-      </p>
       {Dialog ? <Dialog me={me} onClose={() => setOpen(null)} /> : null}
     </>
   );
@@ -68,12 +66,13 @@ function Profile({ me }: { me: Me }): ReactElement {
 
 export function ProfilePage(): ReactElement {
   return (
-    <Entrance>
+    <PersonalFrame>
       {(me) => (
-        <Sheet title="Profile">
+        <div className="stack" style={{ maxWidth: 640 }}>
+          <PageHead tab="Profile" title="Profile" facts="Your login, in all your organisations." />
           <Profile me={me} />
-        </Sheet>
+        </div>
       )}
-    </Entrance>
+    </PersonalFrame>
   );
 }

@@ -17,6 +17,7 @@ export const secondFactor = createRoute({
 export const profile = createRoute({
   getParentRoute: () => root,
   path: '/profile',
+  staticData: { crumb: { text: 'Profile' } },
   component: lazyRouteComponent(() => import('./ProfilePage'), 'ProfilePage'),
 });
 

@@ -1,4 +1,9 @@
-import { useEffect } from 'react';
+import { createContext, useContext, useEffect } from 'react';
+
+const PageNameContext = createContext<((name: string | undefined) => void) | null>(null);
+
+/** Receives the name of the page below it, for the breadcrumb. */
+export const PageNameProvider = PageNameContext.Provider;
 
 interface HeadProps {
   title: React.ReactNode;
@@ -9,9 +14,12 @@ interface HeadProps {
 }
 
 export function PageHead({ title, tab, facts, actions }: HeadProps) {
+  const onName = useContext(PageNameContext);
   useEffect(() => {
     document.title = `${tab} · Penstock`;
-  }, [tab]);
+    onName?.(tab);
+    return () => onName?.(undefined);
+  }, [tab, onName]);
   return (
     <div className="page-head">
       <div className="grow">

@@ -1,0 +1,48 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { account, org } from './parents';
+import { tabSearch } from './tab-search';
+
+const members = createRoute({
+  getParentRoute: () => org,
+  path: '/members',
+  staticData: { crumb: { text: 'Members' } },
+  validateSearch: tabSearch('invitations', 'roles'),
+  component: lazyRouteComponent(() => import('../members/MembersPage'), 'MembersPage'),
+});
+
+const serviceAccounts = createRoute({
+  getParentRoute: () => org,
+  path: '/service-accounts',
+  staticData: { crumb: { text: 'Service accounts' } },
+  validateSearch: tabSearch('personal', 'tokens'),
+  component: lazyRouteComponent(() => import('../service-accounts/ServiceAccountsPage'), 'ServiceAccountsPage'),
+});
+
+export interface AuditSearch {
+  /** Such as stream.deleted. */
+  action?: string;
+  since?: '1h' | '24h' | '7d';
+}
+
+const audit = createRoute({
+  getParentRoute: () => org,
+  path: '/audit',
+  staticData: { crumb: { text: 'Audit log' } },
+  validateSearch: (search: Record<string, unknown>): AuditSearch => ({
+    ...(typeof search.action === 'string' && search.action ? { action: search.action } : {}),
+    ...(search.since === '1h' || search.since === '24h' || search.since === '7d' ? { since: search.since } : {}),
+  }),
+  component: lazyRouteComponent(() => import('../audit/AuditPage'), 'AuditPage'),
+});
+
+export const peopleRoutes = [members, serviceAccounts, audit] as const;
+
+const moved = <const Path extends string>(path: Path) =>
+  createRoute({
+    getParentRoute: () => account,
+    path,
+    component: lazyRouteComponent(() => import('../frame/MovedToOrg'), 'MovedToOrg'),
+  });
+
+/** Up to 0.3.0 these pages were below an account. */
+export const movedRoutes = [moved('/members'), moved('/service-accounts'), moved('/audit')] as const;
