@@ -61,3 +61,11 @@ export function violationsOf(method: string, path: string, status: number, body:
     ? []
     : (validate.errors ?? []).map((error) => `${call}: ${error.instancePath} ${error.message}`);
 }
+
+/** How a JSON request differs from the document. */
+export function requestViolationsOf(method: string, path: string, type: string, body: unknown): string[] {
+  const pointer = ['paths', path, method.toLowerCase(), 'requestBody', 'content', type, 'schema'].map((part) =>
+    encodeURIComponent(part.replaceAll('/', '~1')),
+  );
+  return ajv.validate(`api#/${pointer.join('/')}`, body) ? [] : [`${method} ${path}: ${ajv.errorsText()}`];
+}

@@ -139,7 +139,7 @@ export function ApiOperation({ document, operation }: Props) {
     </>
   );
   return (
-    <li className="api-operation">
+    <li className="api-operation" id={operation.operationId}>
       <Fold summary={summary}>
         <Details document={document} operation={operation} />
       </Fold>

@@ -6,19 +6,52 @@ import { useQuery } from '../api/use-query';
 import { plural } from '../lib/format';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Loading } from '../ui/states';
+import { API_TASKS, TOPIC_TITLES } from './api-tasks';
 import { ApiOperation } from './ApiOperation';
-import { HelpFrame, HelpSearch } from './HelpFrame';
+import { ContentsGroup, HelpFrame, HelpSearch } from './HelpFrame';
 import { Markdown } from './Markdown';
-import { type ApiDocument, operationsOf } from './openapi';
+import { type ApiDocument, type Operation, operationsOf } from './openapi';
 
-const TITLES: Record<string, string> = {
-  kv: 'KV buckets',
-  'edge-sites': 'Edge sites',
-  mqtt: 'MQTT',
-  signup: 'Sign-up',
-  organizations: 'Organisations',
-};
-const topicTitle = (tag: string) => TITLES[tag] ?? tag.charAt(0).toUpperCase() + tag.slice(1);
+const INTRODUCTION = `Create a token under **Organisation > Service accounts** and set \`PENSTOCK_TOKEN\` to it. The examples' other
+variables are ids or names: \`ACCOUNT\` and \`ORG\` are in the console's addresses. Replace ids and addresses in a body with your own.`;
+
+function Operations({ document, operations }: { document: ApiDocument; operations: Operation[] }) {
+  return (
+    <ul>
+      {operations.map((operation) => (
+        <ApiOperation key={operation.operationId} document={document} operation={operation} />
+      ))}
+    </ul>
+  );
+}
+
+function Tasks({ document, operations }: { document: ApiDocument; operations: Operation[] }) {
+  return (
+    <>
+      {API_TASKS.map(({ title, topics, common }) => (
+        <section key={title} className="api-task">
+          <h2 className="h2">{title}</h2>
+          <Operations
+            document={document}
+            operations={common.flatMap((id) => operations.filter(({ operationId }) => operationId === id))}
+          />
+          <p className="foot-links">
+            <span className="ink3">All operations:</span>
+            {Object.entries(topics).map(([topic, text]) => (
+              <Link key={topic} to="/help/api" search={{ topic }}>
+                {text}
+              </Link>
+            ))}
+          </p>
+        </section>
+      ))}
+      <section className="api-task">
+        <h2 className="h2">Conventions</h2>
+        <Markdown text={document.info.description} />
+      </section>
+    </>
+  );
+}
 
 /** The API reference, made from the document that this control plane serves. */
 export function ApiPage() {
@@ -47,40 +80,51 @@ export function ApiPage() {
   }
   const all = operationsOf(data);
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
-  const chosen = words.length === 0 ? topic : undefined;
-  const shown = all.filter(({ tags, summary, method, path }) =>
-    chosen ? tags.includes(chosen) : words.every((word) => `${summary} ${method} ${path}`.toLowerCase().includes(word)),
-  );
-  const contents = [...new Set(all.flatMap(({ tags }) => tags))].sort().map((tag) => (
-    <li key={tag}>
-      <Link to="/help/api" search={{ topic: tag }} onClick={() => setQuery('')}>
-        {topicTitle(tag)}
-      </Link>
-    </li>
+  const chosen = words.length === 0 && topic && TOPIC_TITLES.has(topic) ? topic : undefined;
+  const rank = ({ operationId }: Operation) => (API_TASKS.some(({ common }) => common.includes(operationId)) ? 0 : 1);
+  const shown = all
+    .filter(({ tags, summary, method, path }) =>
+      chosen
+        ? tags.includes(chosen)
+        : words.every((word) => `${summary} ${method} ${path}`.toLowerCase().includes(word)),
+    )
+    .sort((a, b) => rank(a) - rank(b));
+  const contents = API_TASKS.map(({ title, topics }) => (
+    <ContentsGroup key={title} title={title} open>
+      {Object.entries(topics).map(([tag, text]) => (
+        <li key={tag}>
+          <Link to="/help/api" search={{ topic: tag }} onClick={() => setQuery('')}>
+            {text}
+          </Link>
+        </li>
+      ))}
+    </ContentsGroup>
   ));
   return (
     <HelpFrame tab="API reference" contents={contents}>
       <HelpSearch label="Search the API" value={query} onChange={setQuery} />
       <div className="stack">
-        <h1>API reference{chosen ? `: ${topicTitle(chosen)}` : ''}</h1>
+        <h1>API reference{chosen ? `: ${TOPIC_TITLES.get(chosen)}` : ''}</h1>
         {words.length === 0 ? (
-          <Markdown text={(chosen ? data.tags.find(({ name }) => name === chosen) : data.info)?.description} />
+          <Markdown text={chosen ? data.tags.find(({ name }) => name === chosen)?.description : INTRODUCTION} />
         ) : null}
         <p>
           <Link to="/help/$" params={{ _splat: 'guide/rest-and-terraform' }}>
             REST and Terraform
           </Link>{' '}
-          shows how to get a token and make a first call. Client generators take the{' '}
+          explains errors, paging and safe retries. Client generators take the{' '}
           <a href="/v1/openapi.json">OpenAPI document</a>.
         </p>
-        <p className="label" role="status">
-          {plural(shown.length, 'operation')}
-        </p>
-        <ul>
-          {shown.map((operation) => (
-            <ApiOperation key={operation.operationId} document={data} operation={operation} />
-          ))}
-        </ul>
+        {chosen || words.length > 0 ? (
+          <>
+            <p className="label" role="status">
+              {plural(shown.length, 'operation')}
+            </p>
+            <Operations document={data} operations={shown} />
+          </>
+        ) : (
+          <Tasks document={data} operations={all} />
+        )}
       </div>
     </HelpFrame>
   );

@@ -54,6 +54,17 @@ export function HelpFrame({ tab, contents, children }: Props) {
   );
 }
 
+export function ContentsGroup({ title, open, children }: { title: string; open: boolean; children: ReactNode }) {
+  return (
+    <li>
+      <details open={open}>
+        <summary>{title}</summary>
+        <ul>{children}</ul>
+      </details>
+    </li>
+  );
+}
+
 export function HelpSearch({
   label,
   value,

@@ -5,8 +5,8 @@ import { useQuery } from '../api/use-query';
 import { plural } from '../lib/format';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Loading } from '../ui/states';
-import { GUIDE_PAGES } from './contents';
-import { HelpFrame, HelpSearch } from './HelpFrame';
+import { contentsOf } from './contents';
+import { ContentsGroup, HelpFrame, HelpSearch } from './HelpFrame';
 import { type ManualText, readManual, searchManual } from './manual';
 import { Markdown } from './Markdown';
 
@@ -48,9 +48,21 @@ function Manual({ name }: { name: string }) {
   }, [page, hash]);
 
   const clear = () => setQuery('');
-  const [part] = name.split('/');
-  const siblings =
-    part === 'guide' || !page ? GUIDE_PAGES : data?.pages.filter((entry) => entry.name.startsWith(`${part}/`));
+  const [part = 'guide'] = page ? name.split('/') : [];
+  const contents = contentsOf(part, data?.pages ?? []).map(({ title, pages }, i) => {
+    const links = pages.map((entry) => (
+      <li key={entry.name}>
+        <PageLink page={entry} onGo={clear} />
+      </li>
+    ));
+    if (!title) return links;
+    const open = name === part ? i < 2 : pages.some((entry) => entry.name === name);
+    return (
+      <ContentsGroup key={title} title={title} open={open}>
+        {links}
+      </ContentsGroup>
+    );
+  });
   const content = () => {
     if (error)
       return (
@@ -62,14 +74,7 @@ function Manual({ name }: { name: string }) {
     return <Markdown text={page.text} file={page.file} images={data.images} />;
   };
   return (
-    <HelpFrame
-      tab={page?.title ?? 'Help'}
-      contents={siblings?.map((entry) => (
-        <li key={entry.name}>
-          <PageLink page={entry} onGo={clear} />
-        </li>
-      ))}
-    >
+    <HelpFrame tab={page?.title ?? 'Help'} contents={contents}>
       <HelpSearch label="Search the manual" value={query} onChange={setQuery} />
       {content()}
     </HelpFrame>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { DOCUMENT } from '../../testing/contract';
-import { GUIDE_PAGES } from './contents';
+import { contentsOf, GUIDE_PAGES } from './contents';
 import { images, texts } from './files';
 import { headingId, nameOf, readManual, resolveLink } from './manual';
 import { type ApiDocument, curlExample, operationsOf, typeText } from './openapi';
@@ -35,13 +35,24 @@ it('lists every page of the guide, and sends routes and errors to pages that exi
   expect(helpForError('plan_limit_exceeded')).toBe('/help/guide/plans-and-bills');
 });
 
+it('groups every page of the provider, with guides and resources first', () => {
+  const groups = contentsOf('terraform', pages);
+  expect(groups.slice(0, 2).map(({ title, pages: [first] }) => [title, first?.name])).toEqual([
+    ['Guides', 'terraform/guides/getting-started'],
+    ['Resources', 'terraform/resources/account'],
+  ]);
+  expect(groups.flatMap((group) => group.pages)).toHaveLength(
+    pages.filter(({ name }) => name.startsWith('terraform/')).length,
+  );
+});
+
 it('describes the operations of tenants with their types and required headers', () => {
   const document = DOCUMENT as ApiDocument;
   const operations = operationsOf(document);
   expect(operations.filter(({ path }) => path.startsWith('/v1/staff'))).toEqual([]);
   const calls = new Map(operations.map((one) => [one.operationId, curlExample(document, one, 'https://c.test')]));
   expect(calls.get('createStream')).toContain('curl -X POST "https://c.test/v1/accounts/$ACCOUNT/streams"');
-  expect(calls.get('deleteStream')).toContain('-H "If-Match: $IF_MATCH"');
+  expect(calls.get('deleteStream')).toContain('-H "If-Match: *"');
   expect(typeText(document, { type: ['array', 'null'], items: { $ref: '#/components/schemas/Plan' } })).toBe(
     'list of Plan or null',
   );

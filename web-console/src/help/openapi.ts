@@ -1,4 +1,5 @@
 import { shell } from '../lib/shell';
+import { EXAMPLE_BODIES } from './api-examples';
 
 // The parts of OpenAPI 3.1 that the control plane's document uses.
 
@@ -133,10 +134,22 @@ function takesToken(security: Definition['security']): boolean {
   return security?.some((scheme) => 'bearer' in scheme) ?? true;
 }
 
+export function exampleBody(document: ApiDocument, { operationId, requestBody }: Operation): unknown {
+  const [content] = Object.values(requestBody?.content ?? {});
+  return EXAMPLE_BODIES[operationId] ?? resolved(document, content?.schema ?? {}).examples?.[0];
+}
+
+const PARAMETER_VALUES: Record<string, string> = {
+  'Idempotency-Key': '$(openssl rand -hex 16)',
+  'If-Match': '*',
+  // A shell sets USER by itself.
+  user: '$USER_ID',
+};
+
 /** The call with shell variables for its required parameters. Null where an API token cannot make it. */
 export function curlExample(document: ApiDocument, operation: Operation, origin: string): string | null {
   if (!takesToken(operation.security)) return null;
-  const variable = (name: string) => `$${name.toUpperCase().replace(/\W+/g, '_')}`;
+  const variable = (name: string) => PARAMETER_VALUES[name] ?? `$${name.toUpperCase().replace(/\W+/g, '_')}`;
   const required = (place: string) => operation.parameters.filter((one) => one.required && one.in === place);
   const path = operation.path.replace(/\{(\w+)\}/g, (_, name: string) => variable(name));
   const query = required('query')
@@ -147,10 +160,10 @@ export function curlExample(document: ApiDocument, operation: Operation, origin:
     '-H "Authorization: Bearer $PENSTOCK_TOKEN"',
     ...required('header').map(({ name }) => `-H "${name}: ${variable(name)}"`),
   ];
-  const [type, content] = Object.entries(operation.requestBody?.content ?? {})[0] ?? [];
+  const [type] = Object.keys(operation.requestBody?.content ?? {});
   if (type) {
-    const example = resolved(document, content?.schema ?? {}).examples?.[0];
-    lines.push(`-H "Content-Type: ${type}"`, example ? `-d ${shell(JSON.stringify(example))}` : '--data-binary @body');
+    const json = JSON.stringify(exampleBody(document, operation) ?? {}, null, 2).replaceAll('\n', '\n  ');
+    lines.push(`-H "Content-Type: ${type}"`, type.endsWith('json') ? `-d ${shell(json)}` : '--data-binary "@$FILE"');
   }
   return lines.join(' \\\n  ');
 }

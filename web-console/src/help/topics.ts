@@ -17,7 +17,7 @@ export const TOPICS: Record<string, Topic> = {
   'retries-and-dead-letters': { routes: ['dead-letters'] },
   schemas: { routes: ['schemas'] },
   connectors: { routes: ['connectors'] },
-  snapshots: { routes: ['snapshots'] },
+  snapshots: { routes: ['~snapshots'] },
   'credentials-and-permissions': { routes: ['credentials'] },
   sharing: { routes: ['sharing'] },
   connections: { routes: ['connections'] },
@@ -27,7 +27,7 @@ export const TOPICS: Record<string, Topic> = {
   'rest-and-terraform': { routes: ['service-accounts'] },
   history: { routes: ['metrics'] },
   'advisor-and-alerts': { routes: ['advisor', 'alerts'] },
-  'sign-in': { routes: ['sign-in'], codes: /^(sso|second_factor)_/ },
+  'sign-in': { routes: ['sign-in', 'profile'], codes: /^(sso|second_factor)_/ },
   'plans-and-bills': { routes: ['billing', 'limits'], codes: /^(plan|payment)_/ },
 };
 
