@@ -17,6 +17,7 @@ export const CHANNEL: Channel = {
   enabled: true,
   confirmed: true,
   secret: null,
+  secrets_version: 0,
   ...STAMPS,
 };
 

@@ -38,6 +38,8 @@ public class ChannelEntity extends TenantEntity {
     /** A webhook's signing key, Slack's URL or PagerDuty's routing key, sealed. */
     public byte[] secret;
 
+    public long secretsVersion;
+
     /** Of the code that was last mailed to the address. */
     public byte[] codeMac;
 

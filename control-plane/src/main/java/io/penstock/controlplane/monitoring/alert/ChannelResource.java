@@ -108,6 +108,9 @@ public class ChannelResource {
             @Nullable @Doc("A webhook's signing secret, only in the answer that made it.")
             String secret,
 
+            @Doc("Rises whenever the signing secret, Slack URL or routing key is written.")
+            long secretsVersion,
+
             Instant createdAt,
             Instant updatedAt,
             String etag)
@@ -421,6 +424,7 @@ public class ChannelResource {
                 row.enabled,
                 rows.mayReceive(row),
                 secret,
+                row.secretsVersion,
                 row.createdAt,
                 row.updatedAt,
                 Etags.ofVersion(row.version));

@@ -32,12 +32,14 @@ class ChannelSecrets {
     String newKey(ChannelEntity channel) {
         byte[] key = secrets.random(WebhookSignature.KEY_BYTES);
         channel.secret = secrets.seal(KEY_LABEL, owner(channel.id), key);
+        channel.secretsVersion++;
         return WebhookSignature.secret(key);
     }
 
     /** Seals a secret that the receiver issued. */
     void keep(ChannelEntity channel, String secret) {
         channel.secret = secrets.seal(KEY_LABEL, owner(channel.id), secret.getBytes(StandardCharsets.UTF_8));
+        channel.secretsVersion++;
     }
 
     /** Empty if the session secret that sealed the key is no longer accepted. */
