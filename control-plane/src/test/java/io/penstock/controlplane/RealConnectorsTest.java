@@ -220,6 +220,52 @@ class RealConnectorsTest extends ApiTest {
     }
 
     @Test
+    void onlyTheConnectorTakesFromItsConsumer() throws Exception {
+        Assignment held = create(ConnectorsTest.webhook());
+        String name = ConnectorNames.consumer(held.id());
+        try (RealClient client = RealClient.of(tenant)) {
+            client.ask("s.a", "one");
+            Connection app = client.connection();
+            String inbox = app.subscribe(app.createInbox()).getSubject();
+            for (String pattern : List.of(
+                    "API.CONSUMER.MSG.NEXT.S.@",
+                    "hub.API.CONSUMER.MSG.NEXT.S.@",
+                    "ACK.S.@.1.1.1.0.0",
+                    "API.CONSUMER.CREATE.S.@.s.b",
+                    "API.CONSUMER.DURABLE.CREATE.S.@",
+                    "API.CONSUMER.PAUSE.S.@",
+                    "API.CONSUMER.RESET.S.@",
+                    "API.CONSUMER.DELETE.S.@")) {
+                String subject = "$JS." + pattern.replace("@", name);
+                app.publish(subject, inbox, new byte[0]);
+                app.flush(RealClient.PATIENCE);
+                assertThat(app.getLastError()).contains(subject, "belongs to a connector");
+            }
+            assertThat(client.ask("$JS.API.CONSUMER.INFO.S." + name, "")
+                            .path("num_pending")
+                            .asInt())
+                    .isOne();
+            assertThat(client.ask("$JS.API.CONSUMER.DELETE.S.connector-conn_mine", "")
+                            .at("/error/code")
+                            .asInt())
+                    .isEqualTo(404);
+        }
+        String consumer = tenant.accountPath() + "/streams/S/consumers/" + name;
+        assertThat(List.of(
+                        tenant.api().patch(consumer, Map.of("max_deliver", 1), "If-Match", "*"),
+                        tenant.api().post(consumer + "/actions/reset", Map.of("seq", "2")),
+                        tenant.api().post(consumer + "/actions/pause", Map.of("pause_until", "2099-01-01T00:00:00Z")),
+                        tenant.api().delete(consumer, "If-Match", "*")))
+                .allSatisfy(
+                        answer -> assertThat(answer.text("detail")).contains("belongs to the connector " + held.id()));
+        assertThat(pull(connect(held), held).getData()).asString().isEqualTo("one");
+
+        String copies = tenant.accountPath() + "/streams/D/consumers";
+        succeeded(tenant.api().post(copies, Map.of("name", name)));
+        succeeded(tenant.api().delete(copies + "/" + name, "If-Match", "*"));
+    }
+
+    @Test
     void aFilterOrStartThatTheStreamCannotServeIsRefused() throws Exception {
         String streams = tenant.accountPath() + "/streams";
         succeeded(

@@ -3,9 +3,13 @@ package io.penstock.controlplane.clients.broker;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The broker's info on a consumer. The tree keeps the fields that have no accessor. */
 public record ConsumerInfo(JsonNode json) {
+    private static final Pattern OF_CONNECTOR = Pattern.compile("connector-(conn_[0-9A-Z]{26})(-reset)?");
+
     public JsonNode created() {
         return json.path("created");
     }
@@ -20,6 +24,13 @@ public record ConsumerInfo(JsonNode json) {
 
     public String stream() {
         return json.path("stream_name").asText();
+    }
+
+    /** The connector that the consumer is named after. */
+    public Optional<String> connectorId() {
+        return Optional.of(OF_CONNECTOR.matcher(name()))
+                .filter(Matcher::matches)
+                .map(match -> match.group(1));
     }
 
     public long numPending() {

@@ -50,6 +50,9 @@ public final class ConnectorBodies {
                     values = {"password", "tls_key", "authorization", "url", "signing_secret", "second_signing_secret"})
             List<String> secretsSet,
 
+            @Doc("Rises whenever a secret or the webhook's URL is written or removed.")
+            long secretsVersion,
+
             @Nullable @Doc("A webhook's generated signing secret. Only the answer to the creation has it.")
             String signingSecret,
 

@@ -30,9 +30,11 @@ import java.util.Map;
 record ConnectorRow(
         String id,
         String account,
+        String stream,
         String region,
         Settings settings,
         long version,
+        long secretsVersion,
         long epoch,
         String worker,
         ConnectorStatus status,
@@ -55,9 +57,11 @@ record ConnectorRow(
         return new ConnectorRow(
                 row.getString("id"),
                 row.getString("account_id"),
+                row.getString("stream"),
                 row.getString("region"),
                 new Settings(row.getString("name"), row.getBoolean("paused"), definition(row), map(row, "secrets")),
                 row.getLong("version"),
+                row.getLong("secrets_version"),
                 row.getLong("epoch"),
                 row.getString("worker"),
                 new ConnectorStatus(
@@ -166,6 +170,7 @@ record ConnectorRow(
                 ConnectorJson.MAPPER.convertValue(shown.rabbitmq(), ConnectorRabbitMq.class),
                 ConnectorJson.MAPPER.convertValue(shown.webhook(), ConnectorWebhook.class),
                 settings.secrets().keySet().stream().sorted().toList(),
+                secretsVersion,
                 signingSecret,
                 settings.paused(),
                 status,

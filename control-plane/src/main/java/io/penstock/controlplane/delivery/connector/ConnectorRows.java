@@ -6,6 +6,7 @@ import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.connectorapi.Positions;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.tenants.plan.Limit;
@@ -44,6 +45,9 @@ public class ConnectorRows {
     /** What the advisor needs of a connector. {@code reason} and {@code downSince} may be null. */
     public record Health(String id, String name, ConnectorState state, String reason, Instant downSince) {}
 
+    /** A connector and the stream that it uses now. */
+    public record OnStream(String stream, Connector connector) {}
+
     ConnectorRows(Sql sql, Pool pool, Audit audit, Event<Changed> changed) {
         this.sql = sql;
         this.pool = pool;
@@ -60,6 +64,19 @@ public class ConnectorRows {
                         row.status().reason(),
                         row.downSince()))
                 .toList();
+    }
+
+    public List<OnStream> onStreams(Scope scope, String account) {
+        return list(scope, account).stream()
+                .map(row -> new OnStream(row.stream(), row.view()))
+                .toList();
+    }
+
+    /** Whether this connector exists and uses the stream. */
+    public boolean uses(Scope scope, String account, String id, String stream) {
+        return find(scope, account, id)
+                .filter(row -> row.stream().equals(stream))
+                .isPresent();
     }
 
     List<ConnectorRow> list(Scope scope, String account) {
@@ -134,12 +151,14 @@ public class ConnectorRows {
             return before;
         }
         sql.update(
-                "update connector set name = ?, region = ?, definition = ?, secrets = ?, paused = ?, version = version + 1, updated_at = now() where id = ?",
+                "update connector set name = ?, region = ?, definition = ?, secrets = ?, paused = ?,"
+                        + " secrets_version = secrets_version + ?, version = version + 1, updated_at = now() where id = ?",
                 settings.name(),
                 region,
                 ConnectorRow.write(settings.definition()),
                 ConnectorRow.write(settings.secrets()),
                 settings.paused(),
+                settings.secrets().equals(old.secrets()) ? 0 : 1,
                 before.id());
         ConnectorRow row = get(scope, before.account(), before.id());
         List<String> secrets = Stream.concat(old.secrets().keySet().stream(), settings.secrets().keySet().stream())

@@ -39,6 +39,13 @@ class ConnectorStreams {
      * @param knownFilters those that the connector has already, which are not checked again
      */
     String check(String account, Definition definition, List<String> knownFilters) {
+        // A missing stream is reported last, so that a dry run can check the rest before the stream is created.
+        String deadLetters = definition.deadLetterSubject();
+        Fields.check(
+                deadLetters == null
+                        || !jetStream.streamNames(account, deadLetters).isEmpty(),
+                "dead_letter_subject",
+                "no stream stores " + deadLetters + "; create one first");
         StreamAccess.Found stream = JetStream.ifThere(() -> streams.find(account, definition.stream()))
                 .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
         if (definition.type().inbound()) {
@@ -70,16 +77,11 @@ class ConnectorStreams {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "kafka_in is available once all broker nodes are upgraded.");
         }
-        String deadLetters = definition.deadLetterSubject();
         if (deadLetters != null) {
             Fields.check(
                     !stream.takes(deadLetters),
                     "dead_letter_subject",
                     "dead letters cannot go into the connector's own stream");
-            Fields.check(
-                    !jetStream.streamNames(account, deadLetters).isEmpty(),
-                    "dead_letter_subject",
-                    "no stream stores " + deadLetters + "; create one first");
         }
         return regions.home(stream.info().region().orElse(null)).name();
     }
@@ -166,9 +168,11 @@ class ConnectorStreams {
                 .ifPresent(info -> {
                     ObjectNode unfiltered = info.config()
                             .<ObjectNode>deepCopy()
-                            .remove(List.of("filter_subject", "filter_subjects", "inactive_threshold"));
+                            .remove(List.of("filter_subject", "filter_subjects", "inactive_threshold", "headers_only"));
                     ObjectNode config = ConfigCodec.merge(
-                            unfiltered, ConnectorConsumer.config(id, definition).retain("filter_subjects", "metadata"));
+                            unfiltered,
+                            ConnectorConsumer.config(id, definition)
+                                    .retain("filter_subjects", "metadata", "max_deliver"));
                     if (!config.equals(info.config())) {
                         put(account, definition.stream(), config, "update", dryRun);
                     }

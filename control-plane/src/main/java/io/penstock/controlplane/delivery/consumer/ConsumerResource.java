@@ -220,6 +220,7 @@ public class ConsumerResource {
             @HeaderParam("If-Match") String ifMatch) {
         ConsumerInfo current = consumers.find(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
+        consumers.requireNoConnector(account, current);
         return commands.action(() -> consumers.delete(account, stream, consumer, current))
                 .plan(() -> consumers.tryDelete(account, current))
                 .noContent();
@@ -296,6 +297,10 @@ public class ConsumerResource {
     private RestResponse<ObjectNode> act(
             String account, String stream, String consumer, Body<?> body, Consumers.Action action) {
         ConsumerInfo current = consumers.find(account, stream, consumer);
+        // An earlier release let tenants pause a connector's consumer, so it can still be resumed.
+        if (!action.equals(new Consumers.Action.Pause(null))) {
+            consumers.requireNoConnector(account, current);
+        }
         return commands.of(() -> consumers.act(account, stream, consumer, action))
                 .plan(() -> {
                     consumers.tryAction(account, current, action);

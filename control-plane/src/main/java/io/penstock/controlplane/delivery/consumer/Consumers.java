@@ -10,11 +10,13 @@ import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.Removals;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -46,13 +48,24 @@ public class Consumers {
     private final StreamAccess access;
     private final BrokerAudit audit;
     private final Removals removals;
+    private final AccountAccess accounts;
+    private final ConnectorRows connectors;
     private final Clock clock;
 
-    Consumers(JetStream jetStream, StreamAccess access, BrokerAudit audit, Removals removals, Clock clock) {
+    Consumers(
+            JetStream jetStream,
+            StreamAccess access,
+            BrokerAudit audit,
+            Removals removals,
+            AccountAccess accounts,
+            ConnectorRows connectors,
+            Clock clock) {
         this.jetStream = jetStream;
         this.access = access;
         this.audit = audit;
         this.removals = removals;
+        this.accounts = accounts;
+        this.connectors = connectors;
         this.clock = clock;
     }
 
@@ -60,6 +73,19 @@ public class Consumers {
     public ConsumerInfo find(String account, String stream, String consumer) {
         access.require(account, stream);
         return jetStream.consumer(account, stream, StreamAccess.checked(consumer));
+    }
+
+    /** Refuses a change of a connector's consumer. A copy in a restored stream belongs to no connector. */
+    void requireNoConnector(String account, ConsumerInfo consumer) {
+        consumer.connectorId()
+                .filter(id ->
+                        accounts.require(account, (scope, _) -> connectors.uses(scope, account, id, consumer.stream())))
+                .ifPresent(id -> {
+                    throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "This consumer belongs to the connector " + id
+                                    + ". Change, pause, reset or delete the connector instead.");
+                });
     }
 
     /** A body's fields in the broker's units. */
@@ -114,6 +140,7 @@ public class Consumers {
 
     /** The broker heeds `pause_until` in its own call only, so a change of it takes two. */
     public ObjectNode update(String account, ConsumerInfo current, ObjectNode patch) {
+        requireNoConnector(account, current);
         String stream = current.stream();
         String name = current.name();
         ObjectNode rest = patch.deepCopy();
@@ -177,6 +204,7 @@ public class Consumers {
     }
 
     public ObjectNode tryUpdate(String account, ConsumerInfo current, ObjectNode patch) {
+        requireNoConnector(account, current);
         ObjectNode config = check(account, current.stream(), merged(current, patch), "update");
         if (patch.hasNonNull("pause_until")) {
             config.set("pause_until", patch.get("pause_until"));

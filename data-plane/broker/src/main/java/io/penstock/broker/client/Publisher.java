@@ -5,6 +5,7 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.ConnectorSubjects;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
@@ -48,6 +49,7 @@ public final class Publisher {
     private PublishGuard guard;
     private boolean guarded;
     private boolean management;
+    private boolean mayUseConnectors;
     private long messages;
     private long bytes;
 
@@ -67,6 +69,7 @@ public final class Publisher {
         guard = new PublishGuard(
                 permissions, permissions, connection.context.node().identity().domain(), connection.memory);
         management = connection.identity().management();
+        mayUseConnectors = ConnectorSubjects.areOpenTo(connection.identity());
         guarded = !permissions.publishesFreely();
     }
 
@@ -107,6 +110,10 @@ public final class Publisher {
         }
         if ((guarded && !isAllowed(message)) || isReserved(message)) {
             refuse(message, ErrorText.publishDenied(message.subject()));
+            return Verdict.DENIED;
+        }
+        if (!mayUseConnectors && ConnectorSubjects.isReserved(message.subjectSlice())) {
+            refuse(message, ErrorText.publishDenied(message.subject()) + ": " + ConnectorSubjects.REASON);
             return Verdict.DENIED;
         }
         if (!message.replySlice().isEmpty()) {

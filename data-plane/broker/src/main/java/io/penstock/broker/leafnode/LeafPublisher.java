@@ -8,6 +8,7 @@ import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.ConnectorSubjects;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.MqttMarks;
@@ -260,6 +261,7 @@ final class LeafPublisher {
     private boolean isReserved(Envelope message) {
         return ManagementSubjects.isInbox(message.subjectSlice())
                 || ManagementSubjects.isInbox(message.replySlice())
+                || ConnectorSubjects.isReserved(message.subjectSlice())
                 || message.subjectSlice().startsWith(RAFT);
     }
 

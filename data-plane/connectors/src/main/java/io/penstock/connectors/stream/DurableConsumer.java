@@ -42,7 +42,8 @@ final class DurableConsumer {
         if (required != null) {
             throw ConnectorException.stall(
                     Cause.STREAM,
-                    subject + " was changed: it must have " + required + ". Change it back, or reset the connector.");
+                    subject + " was changed: it must have " + required
+                            + ". Pause and resume the connector, or else reset it.");
         }
         return info;
     }

@@ -1,0 +1,54 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.Identity;
+import io.penstock.broker.transport.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps clients from taking a connector's messages by mistake. The service gives a connector's consumer and its user the
+ * same name, so the subject and the user's name decide.
+ */
+public final class ConnectorSubjects {
+    public static final String REASON = "the consumer belongs to a connector";
+
+    private static final String PREFIX = "connector-conn_";
+    private static final String NAME = PREFIX + "[0-9A-Z]{26}";
+    private static final Pattern USER = Pattern.compile(NAME);
+    private static final Pattern RESERVED = Pattern.compile(
+            "\\$JS\\.(ACK(\\.[^.]+\\.[^.]+)?|([^.]+\\.)?API\\.CONSUMER\\."
+                    + "(MSG\\.NEXT|CREATE|DURABLE\\.CREATE|DELETE|PAUSE|RESET))\\.[^.]+\\." + NAME
+                    + "(-reset)?(\\..*)?",
+            Pattern.DOTALL);
+    private static final byte[] JETSTREAM = "$JS.".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MARK = ("." + PREFIX).getBytes(StandardCharsets.US_ASCII);
+
+    private ConnectorSubjects() {}
+
+    /** A connector's permissions limit it to its own consumer. */
+    public static boolean areOpenTo(Identity identity) {
+        return identity.management()
+                || (identity.nameTag() != null
+                        && USER.matcher(identity.nameTag()).matches());
+    }
+
+    /** Whether the subject pulls from, acknowledges for or changes a connector's consumer. */
+    public static boolean isReserved(Slice subject) {
+        return subject.startsWith(JETSTREAM)
+                && hasMark(subject)
+                && RESERVED.matcher(subject.text()).matches();
+    }
+
+    /** Spares ordinary acks and pulls the allocations of a match. */
+    private static boolean hasMark(Slice subject) {
+        byte[] bytes = subject.bytes();
+        int last = subject.offset() + subject.length() - MARK.length;
+        for (int at = subject.offset(); at <= last; at++) {
+            if (bytes[at] == '.' && Arrays.equals(bytes, at, at + MARK.length, MARK, 0, MARK.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
