@@ -1424,6 +1424,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/relations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show what feeds the streams and what uses them
+         * @description Reads at most 2048 streams and 2000 devices, and returns at most 5000 edges. Durable consumers come from the account's latest sample and need `consumers:read`. Connectors need `connectors:read`, and devices `credentials:read`.
+         */
+        get: operations["getRelations"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/revocations": {
         parameters: {
             query?: never;
@@ -6104,6 +6124,11 @@ export interface components {
             webhook: components["schemas"]["ConnectorWebhook"] | null;
             /** @description The secrets that are stored. */
             secrets_set: ("password" | "tls_key" | "authorization" | "url" | "signing_secret" | "second_signing_secret")[];
+            /**
+             * Format: int64
+             * @description Rises whenever a secret or the webhook's URL is written or removed.
+             */
+            secrets_version: number;
             /** @description A webhook's generated signing secret. Only the answer to the creation has it. */
             signing_secret: string | null;
             paused: boolean;
@@ -6744,6 +6769,7 @@ export interface components {
             ack_policy: string;
             /** @description The first 16. */
             filter_subjects: string[];
+            dead_letter_subject: string | null;
             /** Format: uint64 */
             num_pending: string;
             /** Format: int64 */
@@ -9465,7 +9491,7 @@ export interface components {
             account_count: number;
             /**
              * Format: int64
-             * @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1, and never less than `min_replicas`.
+             * @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: `min_replicas`, and at least 3 in a production project where the service has three zones.
              */
             default_replicas: number;
             /**
@@ -9492,7 +9518,7 @@ export interface components {
             deletion_protection?: boolean;
             /**
              * Format: int64
-             * @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. 1 when left out.
+             * @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. By default 3 where it has three zones, otherwise 1.
              */
             min_replicas?: number;
         };
@@ -9805,6 +9831,48 @@ export interface components {
             warnings?: string[];
         };
         RegistryVersions: components["schemas"]["RegistryVersion"][];
+        /** @description Points the way that messages go. Unknown figures are null. */
+        RelationEdge: {
+            from: string;
+            to: string;
+            /** @enum {string} */
+            kind: "mirror" | "source" | "connector" | "device" | "consumer" | "dead_letters" | "schema" | "snapshots";
+            /** @description Up to 4 of the subjects or MQTT topics concerned. */
+            subjects: string[];
+            /** @description Messages per second. */
+            rate: number | null;
+            /** Format: uint64 */
+            lag_messages: string | null;
+            lag_seconds: number | null;
+        };
+        RelationNode: {
+            /** @description Unique in the answer. That of a connector or device is its id in the API. */
+            id: string;
+            /** @enum {string} */
+            kind: "stream" | "kv_bucket" | "object_bucket" | "external_stream" | "consumer" | "connector" | "device" | "device_group" | "schema" | "snapshot_schedule";
+            name: string;
+            /** @description The stream that it is, or belongs to. */
+            stream: string | null;
+            /** @description A stream's region, a connector's type, a schedule's interval or an external API prefix. */
+            detail: string | null;
+            /** @description A stream that was not found has the reason `missing`. */
+            health: components["schemas"]["Health"] | null;
+            /** @description Messages that a stream stores, per second. */
+            rate: number | null;
+        };
+        Relations: {
+            nodes: components["schemas"]["RelationNode"][];
+            edges: components["schemas"]["RelationEdge"][];
+            /**
+             * Format: date-time
+             * @description The time of the sample that has the consumers. Null before the first one.
+             */
+            sampled_at: string | null;
+            /** @description Kinds that are left out because the caller may not read them. */
+            hidden: ("stream" | "kv_bucket" | "object_bucket" | "external_stream" | "consumer" | "connector" | "device" | "device_group" | "schema" | "snapshot_schedule")[];
+            /** @description Kinds of which some may be missing, because of a bound or an outage. */
+            incomplete: ("stream" | "kv_bucket" | "object_bucket" | "external_stream" | "consumer" | "connector" | "device" | "device_group" | "schema" | "snapshot_schedule")[];
+        };
         /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
         Removal: {
             /**
@@ -15239,6 +15307,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AccountOverview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRelations: {
+        parameters: {
+            query?: {
+                /** @description Only the relations of this stream, even if it is gone. */
+                "filter[stream]"?: string;
+                /** @description Only the streams that the device with this id feeds. */
+                "filter[device]"?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Relations"];
                 };
             };
             default: components["responses"]["Problem"];

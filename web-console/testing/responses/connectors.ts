@@ -24,6 +24,7 @@ export const CONNECTOR: Connector = {
   rabbitmq: null,
   webhook: null,
   secrets_set: ['password'],
+  secrets_version: 0,
   signing_secret: null,
   paused: false,
   status: {

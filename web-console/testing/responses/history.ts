@@ -34,6 +34,7 @@ const consumerSummary = (consumer: Consumer): ConsumerSummary => ({
   health: consumer.health ?? STEADY,
   durable: true,
   filter_subjects: filtersOf(consumer),
+  dead_letter_subject: consumer.dead_letter_subject ?? null,
   max_ack_pending: consumer.max_ack_pending ?? -1,
   last_delivered_at: consumer.delivered.last_active ?? null,
   out_rate: 42,

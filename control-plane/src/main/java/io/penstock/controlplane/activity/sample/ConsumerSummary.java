@@ -19,6 +19,7 @@ public record ConsumerSummary(
         @Doc(values = {"pull", "push"}) String type,
         String ackPolicy,
         @Doc("The first 16.") List<String> filterSubjects,
+        @Nullable String deadLetterSubject,
         @Doc(format = "uint64") String numPending,
         long numAckPending,
         long maxAckPending,

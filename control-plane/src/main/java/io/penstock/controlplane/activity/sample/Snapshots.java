@@ -97,6 +97,7 @@ public final class Snapshots {
                 info.isPush() ? "push" : "pull",
                 info.config().path("ack_policy").asText("none"),
                 info.filters().stream().limit(StreamSummary.MOST_SUBJECTS).toList(),
+                info.deadLetterSubject().orElse(null),
                 info.numPendingText(),
                 info.numAckPending(),
                 info.config().path("max_ack_pending").asLong(-1),

@@ -1,10 +1,13 @@
 package io.penstock.controlplane.monitoring.history;
 
+import io.penstock.controlplane.activity.sample.InboundConnector;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Stores a sample with its rollups and plans the next one, in one transaction. */
@@ -16,6 +19,7 @@ class Recorder {
     private final SeriesTable series;
     private final Rollups rollups;
     private final ConnectFeed feed;
+    private final ConnectorRows connectors;
     private final Pace pace;
     private final SamplingStreak streak = new SamplingStreak();
 
@@ -26,6 +30,7 @@ class Recorder {
             SeriesTable series,
             Rollups rollups,
             ConnectFeed feed,
+            ConnectorRows connectors,
             HistoryConfig config) {
         this.tenancy = tenancy;
         this.queue = queue;
@@ -33,6 +38,7 @@ class Recorder {
         this.series = series;
         this.rollups = rollups;
         this.feed = feed;
+        this.connectors = connectors;
         this.pace = new Pace(config.interval(), config.idleInterval());
     }
 
@@ -47,7 +53,7 @@ class Recorder {
                 stored.map(before -> task.failures() == 0 && streak.covers(before.continuesUntil())
                         ? new StoredSample(before.snapshot(), before.idleSince(), now)
                         : before);
-        Step step = Step.of(previous, sample, task.quietUntil(), feed.coversTraffic());
+        Step step = Step.of(previous, sample, inboundConnectors(task), task.quietUntil(), feed.coversTraffic());
         boolean large = step.snapshot().large();
         Duration shortest = pace.shortest(large, took);
         Duration wait = pace.planned(shortest, Duration.between(step.idleSince(), now));
@@ -70,6 +76,18 @@ class Recorder {
             }
             return true;
         });
+    }
+
+    private List<InboundConnector> inboundConnectors(SampleQueue.Task task) {
+        return tenancy.runAs(task.orgId(), scope -> connectors.onStreams(scope, task.accountId())).stream()
+                .filter(one -> one.connector().type().inbound())
+                .map(one -> new InboundConnector(
+                        one.connector().id(),
+                        one.stream(),
+                        one.connector().status().copied(),
+                        one.connector().status().lag(),
+                        null))
+                .toList();
     }
 
     /** Ends the lease without a sample. Old rows expire all the same. */

@@ -22,6 +22,9 @@ record SeriesValues(Map<Metric, Double> known) {
         snapshot.consumers().stream()
                 .filter(ConsumerSummary::durable)
                 .forEach(consumer -> all.put(consumer.key(), consumer(consumer)));
+        snapshot.inboundConnectors()
+                .forEach(one ->
+                        all.put(one.key(), empty().put(Metric.ACKS, one.rate()).put(Metric.LAG_MESSAGES, one.lag())));
         return all;
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.history;
 
+import io.penstock.controlplane.activity.sample.InboundConnector;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.SeriesKey;
 import io.penstock.controlplane.activity.sample.Snapshot;
@@ -32,7 +33,12 @@ record Step(Snapshot snapshot, List<Span> spans, Instant idleSince) {
      * @param quietUntil no client was active between the stored sample and this time
      * @param trafficWakes whether traffic wakes the account, so that it may be idle while silent clients are connected
      */
-    static Step of(Optional<StoredSample> stored, Sample sample, Optional<Instant> quietUntil, boolean trafficWakes) {
+    static Step of(
+            Optional<StoredSample> stored,
+            Sample sample,
+            List<InboundConnector> connectors,
+            Optional<Instant> quietUntil,
+            boolean trafficWakes) {
         Instant now = sample.time();
         Optional<Snapshot> earlier = stored.map(StoredSample::snapshot);
         Optional<StoredSample> continued =
@@ -48,7 +54,14 @@ record Step(Snapshot snapshot, List<Span> spans, Instant idleSince) {
                 from = quietUntil;
             }
         }
-        Snapshot snapshot = Snapshots.next(sample, earlier, from.map(start -> Duration.between(start, now)));
+        Optional<Duration> span = from.map(start -> Duration.between(start, now));
+        double seconds = span.map(Snapshots::seconds).orElse(0.0);
+        List<InboundConnector> measured = connectors.stream()
+                .map(one -> earlier.flatMap(all -> all.inboundConnector(one.id()))
+                        .map(before -> one.since(before, seconds))
+                        .orElse(one))
+                .toList();
+        Snapshot snapshot = Snapshots.next(sample, earlier, span).with(measured);
         Map<SeriesKey, SeriesValues> values = SeriesValues.of(snapshot);
         spans.add(new Span(from.orElse(now.minus(MOMENT)), now, values));
 

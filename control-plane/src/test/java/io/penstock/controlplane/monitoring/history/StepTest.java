@@ -5,6 +5,7 @@ import static io.penstock.controlplane.activity.sample.Infos.consumer;
 import static io.penstock.controlplane.activity.sample.Infos.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.activity.sample.InboundConnector;
 import io.penstock.controlplane.activity.sample.Infos;
 import io.penstock.controlplane.activity.sample.SeriesKey;
 import io.penstock.controlplane.activity.sample.StreamSample;
@@ -30,8 +31,22 @@ class StepTest {
     private final Map<Row, Bucket> rows = new HashMap<>();
     private Optional<StoredSample> stored = Optional.empty();
     private Optional<Instant> quietUntil = Optional.empty();
+    private List<InboundConnector> connectors = List.of();
     private boolean trafficWakes;
     private Duration wait = Duration.ofMinutes(1);
+
+    @Test
+    void recordsAnInboundConnectorWithAGapAtItsReset() {
+        long[] copied = {600, 720, 0, 60};
+        for (int minute = 0; minute < copied.length; minute++) {
+            connectors = List.of(new InboundConnector("conn_1", "S", copied[minute], 10L * minute, null));
+            sample(minute * 60, List.of());
+        }
+
+        SeriesKey key = new SeriesKey("S", "connector-conn_1");
+        assertThat(means(key, Metric.ACKS, 3)).containsExactly(2.0, null, 1.0);
+        assertThat(means(key, Metric.LAG_MESSAGES, 3)).containsExactly(10.0, 20.0, 30.0);
+    }
 
     @Test
     void rollsUpMeansAndPeaks() {
@@ -171,7 +186,7 @@ class StepTest {
 
     private void sample(int second, List<Traffic.Node> nodes, StreamSample... streams) {
         Instant now = START.plusSeconds(second);
-        Step step = Step.of(stored, Infos.sample(now, nodes, streams), quietUntil, trafficWakes);
+        Step step = Step.of(stored, Infos.sample(now, nodes, streams), connectors, quietUntil, trafficWakes);
         stored = Optional.of(new StoredSample(step.snapshot(), step.idleSince(), Pace.continuesUntil(now, wait)));
         for (SeriesKey key : step.latest().keySet()) {
             step.buckets(key)

@@ -1,0 +1,178 @@
+package io.penstock.controlplane.monitoring.relation;
+
+import io.penstock.connectorapi.ConnectorNames;
+import io.penstock.controlplane.activity.sample.ConsumerSummary;
+import io.penstock.controlplane.activity.sample.InboundConnector;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.SampleBounds;
+import io.penstock.controlplane.activity.sample.SampleReader;
+import io.penstock.controlplane.activity.sample.SeriesKey;
+import io.penstock.controlplane.activity.sample.Snapshot;
+import io.penstock.controlplane.activity.sample.Snapshots;
+import io.penstock.controlplane.activity.sample.StreamSummary;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
+import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.monitoring.relation.Relations.NodeKind;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.provisioning.credential.DeviceSubjects;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.sql.Sql;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads an account's relations from the broker's list of streams, the database and the latest sample. Call it outside
+ * any transaction.
+ */
+@ApplicationScoped
+class RelationReader {
+    static final int MAX_STREAMS = 2_048;
+    static final int MAX_DEVICES = 2_000;
+
+    /** Asks for no consumers or statuses, which would take a request for each stream. */
+    private static final SampleBounds LIST_ONLY = new SampleBounds(MAX_STREAMS, 0, 0, SampleBounds.QUICK.time());
+
+    private static final Map<NodeKind, Permission> GUARDED = Map.of(
+            NodeKind.CONSUMER, Permission.CONSUMERS_READ,
+            NodeKind.CONNECTOR, Permission.CONNECTORS_READ,
+            NodeKind.DEVICE, Permission.CREDENTIALS_READ);
+
+    private static final String OF_STREAMS = " where account_id = ?1 and (cast(?2 as text) is null or stream = ?2)";
+
+    private final AccountAccess access;
+    private final SampleReader reader;
+    private final Samples samples;
+    private final ConnectorRows connectors;
+    private final DeviceSubjects devices;
+    private final Sql sql;
+
+    RelationReader(
+            AccountAccess access,
+            SampleReader reader,
+            Samples samples,
+            ConnectorRows connectors,
+            DeviceSubjects devices,
+            Sql sql) {
+        this.access = access;
+        this.reader = reader;
+        this.samples = samples;
+        this.connectors = connectors;
+        this.devices = devices;
+        this.sql = sql;
+    }
+
+    /** Either filter may be null. */
+    Relations read(String account, String stream, String device) {
+        Scope scope = access.require(account);
+        List<NodeKind> hidden = GUARDED.keySet().stream()
+                .filter(kind -> !scope.rights().allows(GUARDED.get(kind), scope.projectId()))
+                .sorted()
+                .toList();
+        samples.wake(scope.orgId(), account);
+        Optional<Snapshot> stored = samples.latest(scope.orgId(), account);
+        Sample listed = reader.streams(scope.orgId(), account, LIST_ONLY);
+
+        Graph graph = new Graph(stream);
+        List<StreamSummary> summaries = Snapshots.between(listed, stored).streams();
+        for (int i = 0; i < summaries.size(); i++) {
+            graph.addStream(listed.streams().get(i).info(), summaries.get(i));
+        }
+        if (!listed.streamsComplete()) {
+            graph.markIncomplete(NodeKind.STREAM);
+        }
+        if (device == null) {
+            Map<String, ConsumerSummary> consumers = durableConsumers(stored);
+            if (!hidden.contains(NodeKind.CONNECTOR)) {
+                addConnectors(graph, account, stored, consumers);
+            }
+            listed.streams().forEach(one -> graph.addOrigins(one.info()));
+            addSchedules(graph, account, stream);
+            addBindings(graph, account, stream);
+            if (!hidden.contains(NodeKind.CONSUMER)) {
+                consumers.values().forEach(graph::addConsumer);
+                if (!stored.map(Snapshot::complete).orElse(listed.consumerTotal() == 0)) {
+                    graph.markIncomplete(NodeKind.CONSUMER);
+                }
+            }
+        }
+        if (!hidden.contains(NodeKind.DEVICE)) {
+            addDevices(graph, account, device);
+        }
+        return graph.answer(
+                stream == null && device == null, stored.map(Snapshot::time).orElse(null), hidden);
+    }
+
+    /** Those in trouble come first, in case the bound on edges cuts the list. */
+    private static Map<String, ConsumerSummary> durableConsumers(Optional<Snapshot> stored) {
+        Map<String, ConsumerSummary> found = new LinkedHashMap<>();
+        stored.map(Snapshot::consumers).orElse(List.of()).stream()
+                .filter(ConsumerSummary::durable)
+                .sorted(Comparator.comparing(consumer -> consumer.health().state()))
+                .forEach(consumer -> found.put(consumer.key().text(), consumer));
+        return found;
+    }
+
+    /** A connector stands for its consumer, which is removed from {@code consumers}. */
+    private void addConnectors(
+            Graph graph, String account, Optional<Snapshot> stored, Map<String, ConsumerSummary> consumers) {
+        for (ConnectorRows.OnStream one : access.require(account, (scope, _) -> connectors.onStreams(scope, account))) {
+            Connector connector = one.connector();
+            SeriesKey key = new SeriesKey(one.stream(), ConnectorNames.consumer(connector.id()));
+            ConsumerSummary consumer = consumers.remove(key.text());
+            Double rate = consumer != null
+                    ? consumer.ackRate()
+                    : stored.flatMap(all -> all.inboundConnector(connector.id()))
+                            .map(InboundConnector::rate)
+                            .orElse(null);
+            graph.addConnector(one.stream(), connector, consumer, rate);
+        }
+    }
+
+    private void addSchedules(Graph graph, String account, String stream) {
+        rows(
+                        "select stream, every_seconds from snapshot_schedule" + OF_STREAMS + " order by 1",
+                        row -> Map.entry(row.getString(1), Duration.ofSeconds(row.getLong(2))),
+                        account,
+                        stream)
+                .forEach(row -> graph.addSchedule(
+                        row.getKey(), Durations.format(row.getValue().toNanos())));
+    }
+
+    private void addBindings(Graph graph, String account, String stream) {
+        record Bound(String stream, String schema, List<String> filters) {}
+        rows(
+                        "select stream, b ->> 'schema', string_agg(b ->> 'filter', ' ')"
+                                + " from schema_binding, json_array_elements(cast(bindings as json)) b" + OF_STREAMS
+                                + " and state <> 'NO_STREAM' group by 1, 2 order by 1, 2",
+                        row -> new Bound(
+                                row.getString(1),
+                                row.getString(2),
+                                List.of(row.getString(3).split(" ", -1))),
+                        account,
+                        stream)
+                .forEach(row -> graph.addBinding(row.stream(), row.schema(), row.filters()));
+    }
+
+    /** Reads one row more than the graph takes, so that it notices the cut. */
+    private <T> List<T> rows(String query, Sql.Row<T> row, String account, String stream) {
+        return access.require(
+                account, (_, _) -> sql.list(query + " limit " + (Graph.MAX_EDGES + 1), row, account, stream));
+    }
+
+    private void addDevices(Graph graph, String account, String device) {
+        List<DeviceSubjects.Device> found =
+                access.require(account, (_, _) -> devices.list(account, device, MAX_DEVICES + 1));
+        if (found.size() > MAX_DEVICES) {
+            graph.markIncomplete(NodeKind.DEVICE);
+        }
+        graph.addDevices(found.stream().limit(MAX_DEVICES).toList());
+    }
+}

@@ -1,0 +1,98 @@
+package io.penstock.controlplane;
+
+import static io.penstock.controlplane.PlanTest.succeeded;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.monitoring.history.Sampler;
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.RealClient;
+import io.penstock.controlplane.testing.Registry;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An account with one relation of each kind, on a real node. */
+@Tag("e2e")
+@QuarkusTest
+@TestProfile(RealBrokerProfile.class)
+class RealRelationsTest extends ApiTest {
+    @Inject
+    Sampler sampler;
+
+    private Tenant tenant;
+
+    @Test
+    void showsWhatTheCallerMayRead() {
+        tenant = Tenant.signedUp(base, "relations");
+        create("streams", Map.of("name", "S", "subjects", List.of("s.>")));
+        create("streams", Map.of("name", "D", "subjects", List.of("dead")));
+        create("streams", Map.of("name", "M", "mirror", Map.of("name", "S")));
+        create("streams", Map.of("name", "ALL", "sources", List.of(Map.of("name", "S"))));
+        create("streams/S/consumers", Map.of("name", "work", "max_deliver", 2, "dead_letter_subject", "dead"));
+        create("connectors", ConnectorsTest.webhook());
+        create("snapshot-schedules", Map.of("stream", "S", "every", "24h", "keep", 1));
+        create("mqtt/devices", Map.of("name", "listener", "subscribe", List.of("s/#")));
+        String device = create("mqtt/devices", Map.of("name", "press", "publish", List.of("s/+/heat")))
+                .text("device.id");
+        Registry registry = new Registry(tenant);
+        succeeded(registry.register("order", Registry.avro("id")));
+        succeeded(registry.bind("S", Map.of("filter", "s.orders", "schema", "order", "mode", "warn")));
+        sampler.sampleNow(tenant.account());
+
+        String path = tenant.accountPath() + "/relations";
+        assertThat(edges(tenant.api().get(path)))
+                .containsExactlyInAnyOrder(
+                        "S connector hook",
+                        "S mirror M",
+                        "S source ALL",
+                        "S snapshots Snapshot schedule",
+                        "order schema S",
+                        "S consumer work",
+                        "work dead_letters D",
+                        "press device S");
+        assertThat(edges(tenant.api().get(path + "?filter%5Bstream%5D=D"))).containsExactly("work dead_letters D");
+        assertThat(edges(tenant.api().get(path + "?filter%5Bdevice%5D=" + device)))
+                .containsExactly("press device S");
+        RealClient.until(tenant.api(), path + "?filter%5Bstream%5D=M", "edges.0.lag_messages", "0");
+
+        ApiClient.Answer limited = ApiClient.withToken(base, tenant.token("developer", "streams:read"))
+                .get(path);
+        assertThat(edges(limited)).hasSize(4);
+        assertThat(limited.body().path("nodes").toString()).doesNotContain("hook", "press", "work");
+        assertThat(limited.body().path("hidden"))
+                .extracting(JsonNode::asText)
+                .containsExactly("consumer", "connector", "device");
+
+        tenant = Tenant.signedUp(base, "stranger");
+        create("streams", Map.of("name", "S", "subjects", List.of("s.>")));
+        assertThat(tenant.api().get(path).status()).isEqualTo(404);
+        assertThat(edges(tenant.api().get(tenant.accountPath() + "/relations?filter%5Bdevice%5D=" + device)))
+                .isEmpty();
+    }
+
+    private ApiClient.Answer create(String collection, Map<String, ?> body) {
+        return succeeded(tenant.api()
+                .post(tenant.accountPath() + "/" + collection, body, "Idempotency-Key", "new-" + body.get("name")));
+    }
+
+    private static List<String> edges(ApiClient.Answer answer) {
+        JsonNode body = succeeded(answer).body();
+        Map<JsonNode, String> names = body.path("nodes")
+                .valueStream()
+                .collect(Collectors.toMap(
+                        node -> node.path("id"), node -> node.path("name").asText()));
+        return body.path("edges")
+                .valueStream()
+                .map(edge -> names.get(edge.path("from")) + " "
+                        + edge.path("kind").asText() + " " + names.get(edge.path("to")))
+                .toList();
+    }
+}
