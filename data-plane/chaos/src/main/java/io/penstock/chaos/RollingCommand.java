@@ -75,7 +75,10 @@ final class RollingCommand implements Callable<Integer> {
             ServiceWorkload workload = new ServiceWorkload(cluster, violations);
             ChaosRun.prepare(place.server(), workload::prepare);
             NewFeatures features = new NewFeatures(cluster, violations);
-            boolean gated = previous != null && features.areMissing();
+            boolean gated = previous != null;
+            if (gated) {
+                features.findMissing();
+            }
             workload.start();
             try (Client watcher = cluster.connect("app")) {
                 ChaosRun.sleep(QUIET);
@@ -86,8 +89,6 @@ final class RollingCommand implements Callable<Integer> {
                         if (gated && round == 1) {
                             features.check(
                                     node, node.number() == cluster.nodes().size());
-                        }
-                        if (previous != null && round == 1) {
                             ChaosRun.sleep(Duration.ofSeconds(mixedSeconds));
                         }
                     }

@@ -8,6 +8,7 @@ import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -27,7 +28,12 @@ public final class NewFeatures {
             "'ack_policy':'explicit','priority_policy':'overflow','priority_groups':['g']",
             "'ack_policy':'explicit','metadata':{'penstock.dead_letter_subject':'dead'}",
             "'ack_policy':'explicit','metadata':{'penstock.key_token':'1'}");
+    private static final List<String> OF_WORKERS = List.of(
+            "'ack_policy':'explicit','metadata':{'penstock.hold':'15m'}",
+            "'ack_policy':'explicit','metadata':{'penstock.nak_delay':'1s 10s'}");
 
+    private final List<String> missingOfStreams = new ArrayList<>();
+    private final List<String> missingOfConsumers = new ArrayList<>(OF_WORKERS);
     private final ChaosCluster cluster;
     private final Violations violations;
 
@@ -36,10 +42,13 @@ public final class NewFeatures {
         this.violations = violations;
     }
 
-    /** Whether the build that runs now lacks the features. */
-    public boolean areMissing() {
+    /** Notes the features that the running release lacks. No release has the workers' settings. */
+    public void findMissing() {
         try (Client client = cluster.connect("app")) {
-            return refuses(createStream(client.nats(), "NEW_0", OF_STREAMS.getFirst()));
+            if (refuses(createStream(client.nats(), "NEW_0", OF_STREAMS.getFirst()))) {
+                missingOfStreams.addAll(OF_STREAMS);
+                missingOfConsumers.addAll(OF_CONSUMERS);
+            }
         }
     }
 
@@ -56,11 +65,11 @@ public final class NewFeatures {
             leadMetadata(system.nats(), upgraded);
             String placement = "'placement':{'tags':['%s']}".formatted(upgraded.zone());
             expect(true, "a plain stream", () -> createStream(nats, stream, placement));
-            for (String feature : OF_STREAMS) {
+            for (String feature : missingOfStreams) {
                 expect(last, feature, () -> createStream(nats, "NEW_" + OF_STREAMS.indexOf(feature), feature));
             }
-            for (String feature : OF_CONSUMERS) {
-                String name = "c" + OF_CONSUMERS.indexOf(feature);
+            for (String feature : missingOfConsumers) {
+                String name = "c" + missingOfConsumers.indexOf(feature);
                 String body = "{'stream_name':'%s','config':{'durable_name':'%s',%s}}".formatted(stream, name, feature);
                 expect(last, feature, () -> ask(nats, "CONSUMER.CREATE." + stream + "." + name, body));
             }
