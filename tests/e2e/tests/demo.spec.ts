@@ -22,6 +22,9 @@ test('up --demo prints a login and credentials that work, and resumes the same t
   };
   expect(statSync(demo.creds).mode & 0o777).toBe(0o600);
   await expect.poll(() => stored('DEAD_LETTERS')).toBeGreaterThan(0);
+  await expect.poll(() => stored('PARCELS')).toBeGreaterThan(0);
+  const invalid = await nats(addresses().client, demo.creds, 'request', 'orders.eu.paid', '{}');
+  expect(invalid.output).toContain('schema violation');
   await page.goto(`${await openDemo(page, demo)}/streams`);
   await expect(page.getByRole('link', { name: 'PAYMENTS', exact: true })).toBeVisible();
 

@@ -1,11 +1,11 @@
 package io.penstock.localstack;
 
-import io.nats.client.Nats;
-import io.nats.client.Options;
+import io.penstock.localstack.demo.Scale;
 import io.penstock.localstack.demo.Traffic;
+import io.penstock.localstack.demo.WebhookReceiver;
 import io.penstock.localstack.service.Demo;
 import io.penstock.localstack.service.Stack;
-import java.time.Duration;
+import java.net.URI;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,8 +14,6 @@ import picocli.CommandLine.Mixin;
 /** Runs the demo tenant's programs; started by {@code up --demo}. */
 @Command(name = "demo-traffic", hidden = true, description = "Publishes and consumes as the demo tenant.")
 final class DemoTrafficCommand implements Callable<Integer> {
-    private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(30);
-
     @Mixin
     private HomeOption home;
 
@@ -23,16 +21,13 @@ final class DemoTrafficCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Stack stack = home.startedStack();
         Demo demo = new Demo(stack);
-        // The client also uses the connection timeout for JetStream requests.
-        Options options = Options.builder()
-                .server(stack.defaultRegion().brokerUrls())
-                .credentialPath(demo.credentials().toString())
-                .connectionName("shop")
-                .connectionTimeout(MAX_REQUEST_TIME)
-                .maxReconnects(-1)
-                .build();
-        Traffic traffic = new Traffic(Nats.connect(options), new Random());
+        WebhookReceiver.start(demo.webhook());
+        Traffic traffic = new Traffic(demo.connect(), new Random());
         traffic.start();
+        String devicePassword = demo.login().devicePassword();
+        if (devicePassword != null) {
+            Thread.ofPlatform().daemon().start(new Scale(URI.create(stack.mqttUrl()), devicePassword, new Random()));
+        }
         demo.markReady();
         traffic.run();
         return 0;

@@ -134,6 +134,11 @@ public final class Tenant {
         return browser.post(origin.resolve(path), body, all);
     }
 
+    public JsonNode put(String path, Map<String, ?> body) {
+        return browser.call("PUT", origin.resolve(path), body, sessionHeaders(me))
+                .accepted();
+    }
+
     private static <T> T await(String what, Supplier<T> look) {
         long end = System.nanoTime() + PATIENCE_NANOS;
         while (true) {

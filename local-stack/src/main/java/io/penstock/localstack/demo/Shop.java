@@ -16,24 +16,25 @@ import java.time.Duration;
 import java.util.Map;
 
 /** The demo tenant's streams, consumers and buckets: those of a small web shop. */
-final class Shop {
-    private static final long MAX_STREAM_BYTES = 100_000_000;
-    private static final long MAX_BUCKET_BYTES = 10_000_000;
+public final class Shop {
+    private static final long MAX_STREAM_BYTES = 100 << 20;
+    private static final long MAX_BUCKET_BYTES = 10 << 20;
     private static final Duration MAX_MESSAGE_AGE = Duration.ofDays(7);
 
     private final Connection connection;
     private final JetStreamManagement management;
 
-    Shop(Connection connection) throws IOException {
+    public Shop(Connection connection) throws IOException {
         this.connection = connection;
         this.management = connection.jetStreamManagement();
     }
 
     /** Creates what is missing. Settings that the user has changed stay. */
-    void create() throws IOException, JetStreamApiException, NoSuchAlgorithmException {
+    public void create() throws IOException, JetStreamApiException, NoSuchAlgorithmException {
         addStream("ORDERS", "orders.>", "Every change of an order", RetentionPolicy.Limits);
         addStream("PAYMENTS", "payments.>", "Captured payments", RetentionPolicy.Limits);
         addStream("EMAILS", "emails.>", "Receipts to send", RetentionPolicy.WorkQueue);
+        addStream("PARCELS", "warehouse.>", "Weights from the packing scale", RetentionPolicy.Limits);
         addStream("DEAD_LETTERS", "dead.>", "Messages that kept failing", RetentionPolicy.Limits);
         addConsumer("ORDERS", withDeadLetters("ORDERS", "fulfilment"));
         addConsumer("PAYMENTS", withDeadLetters("PAYMENTS", "ledger"));

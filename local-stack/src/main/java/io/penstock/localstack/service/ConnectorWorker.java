@@ -45,7 +45,7 @@ public final class ConnectorWorker implements Service {
         variables.put("PENSTOCK_CONNECTORS_HEARTBEAT_SECRET", stack.secrets().heartbeatStatement());
         variables.put("PENSTOCK_CONNECTORS_GRANT_SECRET", stack.secrets().grantStatement());
         variables.put("PENSTOCK_CONNECTORS_HTTP_PORT", Integer.toString(port()));
-        // No service of the stack listens on this loopback address.
+        // Only the demo's webhook receiver listens on this loopback address.
         variables.put(ALLOW, "127.0.0.2," + System.getenv().getOrDefault(ALLOW, ""));
         return new ProcessSpec(
                 List.of(

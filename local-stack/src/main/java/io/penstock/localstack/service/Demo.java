@@ -2,7 +2,13 @@ package io.penstock.localstack.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.penstock.localstack.access.Tenant;
+import io.penstock.localstack.demo.Integrations;
+import io.penstock.localstack.demo.Shop;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.process.Java;
@@ -11,17 +17,20 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /** The demo tenant and the process that makes its traffic. Only {@code up --demo} starts it. */
 public final class Demo implements Service {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(30);
 
     private final Stack stack;
 
-    /** The tenant's owner, and the id of its account. */
-    public record Login(String email, String password, String account) {}
+    /** The tenant's owner and account. {@code devicePassword} is null for a demo that an earlier release made. */
+    public record Login(String email, String password, String account, String devicePassword) {}
 
     public Demo(Stack stack) {
         this.stack = stack;
@@ -48,8 +57,40 @@ public final class Demo implements Service {
         Tenant tenant = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "demo", "Demo Shop");
         JsonNode issued = tenant.post("/v1/accounts/" + tenant.account() + "/credentials", Map.of("name", "shop"));
         StackHome.writePrivate(credentials(), issued.get("creds").asText());
-        StackHome.writePrivate(
-                loginFile(), JSON.writeValueAsString(new Login(tenant.email(), tenant.password(), tenant.account())));
+        createShop();
+        Integrations integrations = new Integrations(tenant);
+        integrations.addSchema();
+        integrations.addConnector(webhook());
+        Login login = new Login(tenant.email(), tenant.password(), tenant.account(), integrations.addDevice());
+        StackHome.writePrivate(loginFile(), JSON.writeValueAsString(login));
+    }
+
+    @SuppressWarnings("try") // Closing the connection may be interrupted.
+    private void createShop() {
+        try (Connection connection = connect()) {
+            new Shop(connection).create();
+        } catch (IOException | JetStreamApiException | NoSuchAlgorithmException e) {
+            throw new StackException("the demo's streams cannot be created: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StackException("interrupted", e);
+        }
+    }
+
+    public Connection connect() throws IOException, InterruptedException {
+        // The client also uses the connection timeout for JetStream requests.
+        return Nats.connect(Options.builder()
+                .server(stack.defaultRegion().brokerUrls())
+                .credentialPath(credentials().toString())
+                .connectionName("shop")
+                .connectionTimeout(MAX_REQUEST_TIME)
+                .maxReconnects(-1)
+                .build());
+    }
+
+    /** Connectors may reach this address. The port is free there, since the mail sink listens only on 127.0.0.1. */
+    public URI webhook() {
+        return URI.create("http://127.0.0.2:" + stack.ports().mail() + "/payments");
     }
 
     @Override
