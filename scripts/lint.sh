@@ -17,17 +17,21 @@ run_prettier() {
     xargs -r -d '\n' web-console/scripts/tool.sh prettier --log-level warn "$1")
 }
 
-# Each language's formatter, linter and type checker over docs/examples.
+# Each language's formatter, linter and type checker over docs/examples and the journeys' clients.
 lint_examples() (
-  local console=$ROOT/web-console e2e=$ROOT/tests/e2e
+  local console=$ROOT/web-console e2e=$ROOT/tests/e2e module
+  local scripts=(python "$e2e/clients/worker.py")
   install_clients
   install_staticcheck
   "$PENSTOCK_PYTHON" -m pip install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 || die "ruff and mypy could not be installed"
   export GOGC=400
   cd "$ROOT/docs/examples" || exit
-  (cd go && ! "$("$GO" env GOROOT)/bin/gofmt" -l . | grep . && "$GO" vet ./... && "$TOOL_BIN/staticcheck" ./...) ||
-    die "gofmt, go vet or staticcheck found faults in the examples"
-  ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff python && "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 python &&
+  for module in go "$e2e/clients/go"; do
+    (cd "$module" && ! "$("$GO" env GOROOT)/bin/gofmt" -l . | grep . && "$GO" vet ./... && "$TOOL_BIN/staticcheck" ./...) ||
+      die "gofmt, go vet or staticcheck found faults in $module"
+  done
+  ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff "${scripts[@]}" &&
+    "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 "${scripts[@]}" &&
     "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python) || die "ruff or mypy found faults in the examples"
   ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs &&
     "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript &&

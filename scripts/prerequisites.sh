@@ -267,7 +267,7 @@ suite_tools() {
     connectors) echo kcat rabbitmq ;;
     e2e | shots) echo chromium python git kcat mosquitto terraform ;;
     recovery) echo chromium python pg_dump ;;
-    regions | deploy*) echo chromium python git ;;
+    regions | workers | deploy*) echo chromium python git ;;
   esac
 }
 

@@ -187,6 +187,11 @@ suite_regions() {
   (cd "$ROOT/tests/e2e" && npm run regions)
 }
 
+suite_workers() {
+  install_go_tools; install_browser; install_clients; short_lived_nodes
+  (cd "$ROOT/tests/e2e" && npx playwright test --project=workers)
+}
+
 suite_shots() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && npm run shots)

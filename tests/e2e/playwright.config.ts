@@ -29,6 +29,7 @@ export default defineConfig({
     { name: 'journeys', testMatch: /.*\.spec\.ts/, use: { reducedMotion: 'reduce' } },
     // Needs a stack with two regions: npm run regions.
     { name: 'regions', testMatch: /.*\.regions\.ts/ },
+    { name: 'workers', testMatch: /.*\.workers\.ts/ },
     { name: 'shots', testMatch: /.*\.shots\.ts/ },
   ],
 });
