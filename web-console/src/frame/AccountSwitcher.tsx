@@ -52,10 +52,10 @@ export function AccountSwitcher() {
           type="button"
           className="account-button"
           data-account-switcher
-          aria-label={`Project ${here.project.name} Account ${here.account.name}, in ${here.org.name}. Switch account`}
+          aria-label={`Organisation ${here.org.name} Project ${here.project.name} Account ${here.account.name}. Switch account`}
           onClick={() => setOpened(!opened)}
         >
-          <small>Project</small> <span className="cut small">{here.project.name}</span> <small>Account</small> <b className="cut">{here.account.name}</b>
+          <small>Organisation</small> <span className="cut small">{here.org.name}</span> <small>Project</small> <span className="cut small">{here.project.name}</span> <small>Account</small> <b className="cut">{here.account.name}</b>
           <IconSelector size={16} stroke={1.6} aria-hidden="true" />
         </button>
       </Popover.Target>
