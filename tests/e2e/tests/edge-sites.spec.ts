@@ -50,8 +50,8 @@ test('a nats-server with the downloaded files is collected from, shown, and lock
   await page.getByLabel('Name', { exact: true }).fill(NAME);
   await page.getByLabel(/^Collect a stream/).check();
   await page.getByLabel('Stream at the edge').fill('TILL');
-  await page.getByLabel('Its subjects').fill(' till.>, o\'dd"$x ');
-  await page.getByRole('textbox', { name: 'Stream here' }).fill('SALES');
+  await page.getByRole('textbox', { name: 'Subjects' }).fill(' till.>, o\'dd"$x ');
+  await page.getByRole('textbox', { name: 'Destination stream' }).fill('SALES');
   await page.getByRole('button', { name: 'Add site' }).click();
   for (const file of [`${DOMAIN}.creds`, `${DOMAIN}.conf`]) {
     const download = page.waitForEvent('download');

@@ -27,8 +27,8 @@ test('share a subject with a second tenant: it arrives there and nowhere else', 
   await theirs.getByRole('tab', { name: /Offers/ }).click();
   await theirs.getByRole('button', { name: 'Accept order-events' }).click();
   const importing = theirs.getByRole('dialog');
-  await expect(importing.getByLabel('Subject there')).toHaveValue('shared.eu.>');
-  await importing.getByLabel(/Subject here/).fill('from.owner.>');
+  await expect(importing.getByLabel('Remote subject')).toHaveValue('shared.eu.>');
+  await importing.getByLabel(/Local subject/).fill('from.owner.>');
   await importing.getByRole('button', { name: 'Create import' }).click();
   await expect(importing).toBeHidden();
   await imported();

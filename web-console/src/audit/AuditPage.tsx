@@ -51,8 +51,8 @@ export function AuditPage() {
       <PageHead tab="Audit log" title="Audit log" actions={<VerifyAudit org={org.id} />} facts={<span>What was changed in {org.name}, by whom, from where. Newest first.</span>} />
       <div className="toolbar">
         <span className="input quiet fill" style={{ width: 250 }}>
-          <select aria-label="What was done" value={search.action ?? ''} onChange={(event) => go({ action: event.target.value || undefined })}>
-            <option value="">everything that was done</option>
+          <select aria-label="Action" value={search.action ?? ''} onChange={(event) => go({ action: event.target.value || undefined })}>
+            <option value="">All actions</option>
             {Object.entries(ACTIONS).map(([group, actions]) => (
               <optgroup key={group} label={group}>
                 {actions.map((action) => (
@@ -88,12 +88,12 @@ export function AuditPage() {
         </span>
       </div>
       {query.error && query.data ? <Reconnecting query={{ ...query, error: asApiError(query.error) }} /> : null}
-      {query.isPending ? <Loading what="the audit log" columns={['Time', 'What', 'Who', 'From']} /> : null}
+      {query.isPending ? <Loading what="the audit log" columns={['Time', 'Action', 'Actor', 'IP address']} /> : null}
       {query.error && !query.data ? <ErrorPanel what="The audit log could not be read" error={asApiError(query.error)} onRetry={() => void query.refetch()} /> : null}
       {query.data && rows.length === 0 ? (
         filtered ? (
           <NoMatch
-            title="Nothing like that was done"
+            title="No matching event"
             filters={[
               ...(search.action ? [{ name: 'what', value: words(search.action), onRemove: () => go({ action: undefined }) }] : []),
               ...(search.since ? [{ name: 'within', value: SINCE_WORDS[search.since], onRemove: () => go({ since: undefined }) }] : []),

@@ -25,9 +25,9 @@ export function AuditTable({ events, caption, brief }: { events: readonly AuditE
         <thead>
           <tr>
             <th>Time</th>
-            <th>What</th>
-            <th className="from-desk">Who</th>
-            <th className="from-desk from-1060">From</th>
+            <th>Action</th>
+            <th className="from-desk">Actor</th>
+            <th className="from-desk from-1060">IP address</th>
             <th className="from-desk from-wide">Request</th>
           </tr>
         </thead>

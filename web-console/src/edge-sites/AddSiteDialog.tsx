@@ -67,7 +67,7 @@ export function AddSiteDialog({ account, onClose, onAdded }: Props) {
       )}
       {regions.length > 1 && !made ? (
         <SelectField
-          label="Region that it connects to"
+          label="Region"
           value={region}
           onChange={setRegion}
           options={regions.map((value) => ({ value, label: value }))}

@@ -13,7 +13,7 @@ export function CollectFields({ form, onChange }: { form: CollectForm; onChange:
     <>
       <PlainField label="Stream at the edge" mono placeholder="SENSORS" {...field('edgeStream')} />
       <PlainField
-        label="Its subjects"
+        label="Subjects"
         placeholder="sensors.>, alarms.*"
         help="They stay off the link, so each message is stored once at the site and copied once."
         {...field('subjects')}
@@ -23,7 +23,7 @@ export function CollectFields({ form, onChange }: { form: CollectForm; onChange:
         onChange={(meant) => onChange({ ...form, subjects: meant.join(', ') })}
       />
       <PlainField
-        label="Stream here"
+        label="Destination stream"
         mono
         optional
         placeholder={form.edgeStream}

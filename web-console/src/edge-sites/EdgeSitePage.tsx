@@ -171,7 +171,7 @@ function LinkFacts({ site, status }: Shown) {
           'none'
         )}
       </dd>
-      <dt>Credential ends</dt>
+      <dt>Credential expires</dt>
       <dd>{site.credential_expires_at ? <Ago time={site.credential_expires_at} /> : 'There is no valid one.'}</dd>
     </dl>
   );

@@ -82,7 +82,7 @@ const COLUMNS: Column<Row>[] = [
   { id: 'lag', header: 'Lag', className: 'num', cell: ({ status }) => siteLag(status) },
   {
     id: 'credential',
-    header: 'Credential ends',
+    header: 'Credential expires',
     className: 'num from-wide',
     cell: ({ site }) => (site.credential_expires_at ? <Ago time={site.credential_expires_at} /> : '–'),
   },

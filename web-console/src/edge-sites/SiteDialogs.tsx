@@ -77,7 +77,7 @@ export function StopDialog({ site, name, onClose }: Props & { name: string }) {
 const OVERLAPS = [
   { value: '72h', label: 'In 3 days' },
   { value: '720h', label: 'In 30 days' },
-  { value: '0s', label: 'At once' },
+  { value: '0s', label: 'Immediately' },
 ];
 
 export function IssueDialog({ site, onClose }: Props) {
@@ -100,7 +100,7 @@ export function IssueDialog({ site, onClose }: Props) {
       onSubmit={() => issue.mutate({ user: site.user_id, overlap }, { onSuccess: issued })}
     >
       {site.credential_expires_at ? (
-        <Choice label="Revoke the present credential" value={overlap} options={OVERLAPS} onChange={setOverlap} />
+        <Choice label="Revoke the current credential" value={overlap} options={OVERLAPS} onChange={setOverlap} />
       ) : null}
     </FormDialog>
   );

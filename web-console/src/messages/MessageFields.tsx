@@ -62,7 +62,7 @@ export function MessageFields({ draft, onChange, headersHelp }: Props) {
       />
       <div className="line wrap">
         <Views
-          label="Notation"
+          label="Encoding"
           value={draft.notation}
           options={NOTATIONS}
           onChange={(notation) => change(inNotation(draft, notation), 'These bytes are not text.')}

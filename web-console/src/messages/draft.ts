@@ -70,7 +70,7 @@ function decode({ payload, notation }: Draft): Reading<Uint8Array> {
 export function readPayload(draft: Draft): Reading<Uint8Array> {
   const read = decode(draft);
   const large = (valueOf(read)?.length ?? 0) > MAX_PAYLOAD_BYTES;
-  return large ? wrong('A payload has at most 750 kB here; use nats pub for a larger one.') : read;
+  return large ? wrong('A payload has at most 750,000 bytes here; use nats pub for a larger one.') : read;
 }
 
 /** The same bytes in another notation; null when they cannot be written in it. */

@@ -41,7 +41,7 @@ export function ScheduleDialog({ stream, onClose }: { stream: Stream; onClose: (
           subject
           help="It names the schedule."
         />
-        <TextField form={form} path="target" label="Publishes on" mono subject help="What consumers read." />
+        <TextField form={form} path="target" label="Target subject" mono subject help="What consumers read." />
       </div>
       <When form={form} />
       <Choice
@@ -50,13 +50,13 @@ export function ScheduleDialog({ stream, onClose }: { stream: Stream; onClose: (
         onChange={(content) => form.setFieldValue('content', content)}
         options={[
           { value: 'payload', label: 'A fixed payload' },
-          { value: 'sample', label: 'The last of a subject' },
+          { value: 'sample', label: 'A subject’s last message' },
         ]}
       />
       {values.content === 'payload' ? (
         <LinesField label="Payload" {...textProps(form, 'payload')} />
       ) : (
-        <TextField form={form} path="source" label="Samples subject" mono subject />
+        <TextField form={form} path="source" label="Source subject" mono subject />
       )}
       <More title="Headers, lifetime, replacing" open={Boolean(form.errors.headers ?? form.errors.ttl)}>
         <LinesField
@@ -66,7 +66,7 @@ export function ScheduleDialog({ stream, onClose }: { stream: Stream; onClose: (
           {...textProps(form, 'headers')}
         />
         {stream.allow_msg_ttl ? (
-          <DurationField label="Each message is kept for" {...textProps(form, 'ttl')} {...unitProps(form, 'ttlUnit')} />
+          <DurationField label="Message TTL" {...textProps(form, 'ttl')} {...unitProps(form, 'ttlUnit')} />
         ) : null}
         <CheckField
           checked={values.rollup}

@@ -42,7 +42,7 @@ export function SchedulesTab({ stream }: { stream: Stream }) {
       <Listing
         query={schedules}
         what="schedules"
-        columns={['Schedule', 'When', 'Publishes on']}
+        columns={['Schedule', 'When', 'Target subject']}
         isEmpty={(rows) => rows.length === 0 && !schedules.hasNextPage}
         empty={
           <Empty title={filter ? `No schedule matches ${filter}` : 'No schedule yet'} drawing={false}>
@@ -57,7 +57,7 @@ export function SchedulesTab({ stream }: { stream: Stream }) {
                 <Table.Tr>
                   <Table.Th>Schedule</Table.Th>
                   <Table.Th>When</Table.Th>
-                  <Table.Th className="from-desk">Publishes on</Table.Th>
+                  <Table.Th className="from-desk">Target subject</Table.Th>
                   <Table.Th className="from-wide">Payload</Table.Th>
                   <Table.Th className="num from-desk">Next</Table.Th>
                   <Table.Th>

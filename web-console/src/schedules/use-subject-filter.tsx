@@ -11,7 +11,7 @@ export function useSubjectFilter(placeholder: string | undefined) {
   const field = (
     <div className="grow" style={{ maxWidth: 360 }}>
       <PlainField
-        label="Only subjects"
+        label="Subject filter"
         mono
         subject
         value={text}

@@ -87,7 +87,7 @@ export function ServiceAccountsPage() {
             <Listing
               query={mine}
               what="your tokens"
-              columns={['Token', 'State', 'Ends']}
+              columns={['Token', 'State', 'Expires']}
               empty={
                 <Empty title="You have no personal token" drawing={false}>
                   <p className="ink2">A token for trying the API from a terminal. It ends with your membership.</p>
@@ -98,7 +98,7 @@ export function ServiceAccountsPage() {
               {(rows) => <TokensTable tokens={rows} caption="Your personal tokens" blocked={null} onRotated={setMade} />}
             </Listing>
           ) : (
-            <Listing query={all} what="tokens" columns={['Token', 'State', 'Ends']} empty={<Empty title="No token yet" drawing={false}><p className="ink2">Tokens of service accounts and of people are listed here, without their secrets.</p></Empty>}>
+            <Listing query={all} what="tokens" columns={['Token', 'State', 'Expires']} empty={<Empty title="No token yet" drawing={false}><p className="ink2">Tokens of service accounts and of people are listed here, without their secrets.</p></Empty>}>
               {(rows) => <TokensTable tokens={rows} caption={`Tokens in ${org.name}`} withOwner blocked={no} onRotated={setMade} />}
             </Listing>
           )

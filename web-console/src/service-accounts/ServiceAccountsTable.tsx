@@ -131,7 +131,7 @@ function Detail({ entry, blocked, onToken, onDelete, onRotated }: { entry: Servi
           ? `Roles: ${roles.map((row) => `${row.role} ${row.project_id ? `in ${projects.data?.find((project) => project.id === row.project_id)?.name ?? 'a project'}` : 'everywhere'}`).join(', ')}.`
           : 'It has no role yet, so its tokens are refused everywhere.'}
       </p>
-      <Listing query={tokens} what={`tokens of ${entry.name}`} columns={['Token', 'State', 'Ends']} rows={1} empty={<p className="small ink3">No token yet.</p>}>
+      <Listing query={tokens} what={`tokens of ${entry.name}`} columns={['Token', 'State', 'Expires']} rows={1} empty={<p className="small ink3">No token yet.</p>}>
         {(list) => <TokensTable tokens={list} caption={`Tokens of ${entry.name}`} blocked={blocked} onRotated={onRotated} />}
       </Listing>
       <div className="line wrap">

@@ -29,7 +29,7 @@ function ScopeGrid({ scopes, onChange }: { scopes: readonly TokenScope[]; onChan
       <caption className="vh">Rights of the token</caption>
       <thead>
         <tr>
-          <th>Of</th>
+          <th>Resource</th>
           <th>Read</th>
           <th>Write</th>
         </tr>
@@ -111,13 +111,13 @@ export function TokenDialog({ owner, taken, onClose, onMade }: Props) {
     >
       <PlainField label="Name" mono value={form.name} onChange={(value) => set('name', value)} error={reasons.name ?? (tried || form.name ? errors.name : null)} placeholder="deploy" autoFocus />
       <Choice
-        label="May"
+        label="Scopes"
         value={form.breadth}
         onChange={(value) => set('breadth', value)}
         options={[
-          { value: 'chosen', label: 'What I tick' },
+          { value: 'chosen', label: 'Custom' },
           { value: 'read', label: 'Read all but payloads' },
-          { value: 'all', label: 'Everything its owner may' },
+          { value: 'all', label: 'Full access' },
         ]}
       />
       {form.breadth === 'chosen' ? (
@@ -140,10 +140,10 @@ export function TokenDialog({ owner, taken, onClose, onMade }: Props) {
           ))}
         </fieldset>
       ) : null}
-      <Field label="Only from addresses" optional error={reasons.cidrs ?? errors.cidrs} help="Enter or comma adds a range such as 203.0.113.0/24. Empty: from anywhere.">
+      <Field label="Allowed IP ranges" optional error={reasons.cidrs ?? errors.cidrs} help="Enter or comma adds a range such as 203.0.113.0/24. Empty: from anywhere.">
         {(id, described) => <SubjectInput id={id} describedBy={described} subjects={form.cidrs} wrong={Boolean(errors.cidrs)} plain placeholder="203.0.113.0/24" onChange={(cidrs) => set('cidrs', cidrs)} />}
       </Field>
-      <DurationField label="Ends after" placeholder="" value={form.life} unit={form.lifeUnit} error={errors.life} onChange={(value) => set('life', value)} onUnit={(unit) => set('lifeUnit', unit)} help="Default 90 days, 366 at most." />
+      <DurationField label="Expires after" placeholder="" value={form.life} unit={form.lifeUnit} error={errors.life} onChange={(value) => set('life', value)} onUnit={(unit) => set('lifeUnit', unit)} help="Default 90 days, 366 at most." />
     </FormDialog>
   );
 }

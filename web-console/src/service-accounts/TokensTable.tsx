@@ -53,11 +53,11 @@ export function TokensTable({ tokens, caption, withOwner, blocked, onRotated }: 
         <thead>
           <tr>
             <th>Token</th>
-            {withOwner ? <th className="from-desk">Of</th> : null}
+            {withOwner ? <th className="from-desk">Owner</th> : null}
             <th>State</th>
-            <th className="from-desk">May</th>
-            <th className="from-desk from-1060">From</th>
-            <th className="num from-desk">Ends</th>
+            <th className="from-desk">Scopes</th>
+            <th className="from-desk from-1060">Allowed IPs</th>
+            <th className="num from-desk">Expires</th>
             <th className="num from-desk">Last used</th>
             <th>
               <span className="vh">Actions</span>
@@ -172,7 +172,7 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
         if (done && result) onDone(result);
       }}
     >
-      <DurationField placeholder="not at all" label="Old secret works for" value={overlap} unit={unit} error={wrong} onChange={setOverlap} onUnit={setUnit} help={none ? 'Not at all: whoever uses the old one is refused at once.' : 'Beside the new one; 72 hours at most, 0 for not at all.'} />
+      <DurationField placeholder="not at all" label="Grace period of the old secret" value={overlap} unit={unit} error={wrong} onChange={setOverlap} onUnit={setUnit} help={none ? 'Not at all: whoever uses the old one is refused at once.' : 'Beside the new one; 72 hours at most, 0 for not at all.'} />
     </FormDialog>
   );
 }

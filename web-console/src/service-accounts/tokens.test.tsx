@@ -14,7 +14,7 @@ async function createToken() {
   const dialog = await screen.findByRole('dialog', { name: /Create token of/ });
   await app.user.type(within(dialog).getByLabelText('Name'), 'release');
   await app.user.click(within(dialog).getByLabelText('Streams, write'));
-  await app.user.type(within(dialog).getByLabelText(/Only from addresses/), '198.51.100.0/24,');
+  await app.user.type(within(dialog).getByLabelText(/Allowed IP ranges/), '198.51.100.0/24,');
   await app.user.click(within(dialog).getByRole('button', { name: 'Create token' }));
   return { ...app, ready: await screen.findByRole('dialog', { name: /is ready/ }) };
 }
@@ -40,7 +40,7 @@ it('refuses a token without a right and an address that is none', async () => {
   await user.click(await screen.findByRole('button', { name: 'Create token' }));
   const dialog = await screen.findByRole('dialog');
   await user.type(within(dialog).getByLabelText('Name'), 'release');
-  await user.type(within(dialog).getByLabelText(/Only from addresses/), '300.1.1.1/40,');
+  await user.type(within(dialog).getByLabelText(/Allowed IP ranges/), '300.1.1.1/40,');
   await user.click(within(dialog).getByRole('button', { name: 'Create token' }));
   expect(within(dialog).getByText(/tick at least one/)).toBeTruthy();
   expect(within(dialog).getByText(/300.1.1.1\/40 is not a range/)).toBeTruthy();

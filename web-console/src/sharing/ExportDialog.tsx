@@ -100,24 +100,24 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
       {shares ? target.fields : null}
       {form.type === 'service' ? (
         <Choice
-          label="Answers"
+          label="Response type"
           value={form.response}
           onChange={set('response')}
           options={[
-            { value: 'singleton', label: 'One' },
-            { value: 'stream', label: 'Many' },
-            { value: 'chunked', label: 'One in pieces' },
+            { value: 'singleton', label: 'Single' },
+            { value: 'stream', label: 'Stream' },
+            { value: 'chunked', label: 'Chunked' },
           ]}
           short
         />
       ) : null}
       <More title="Account in the subject, latency, visibility" open={form.position !== '' || form.sampling !== '' || form.advertise || form.trace}>
-        <CountField label="Place of the importer’s key in the subject" optional value={form.position} onChange={set('position')} error={errors.position} placeholder="none" help="Counted from 1. That token is * here and always the importer’s own public key there." />
+        <CountField label="Account token position" optional value={form.position} onChange={set('position')} error={errors.position} placeholder="none" help="Counted from 1. That token is * here and always the importer’s own public key there." />
         {form.type === 'service' ? (
           <>
             <div className="pair">
-              <PercentField label="Report latency of" optional value={form.sampling} onChange={set('sampling')} error={errors.sampling} placeholder="none" help="Percent of the requests." />
-              <PlainField label="On subject" mono subject optional value={form.latencySubject} onChange={set('latencySubject')} error={errors.latencySubject} placeholder="latency.quotes" />
+              <PercentField label="Latency sampling" optional value={form.sampling} onChange={set('sampling')} error={errors.sampling} placeholder="none" help="Percent of the requests." />
+              <PlainField label="Latency subject" mono subject optional value={form.latencySubject} onChange={set('latencySubject')} error={errors.latencySubject} placeholder="latency.quotes" />
             </div>
             <CheckField checked={form.trace} onChange={set('trace')} text="Traces of importers go on into this account" />
           </>

@@ -136,7 +136,7 @@ function Detail({ entry, blocked, onEdit, onDelete }: { entry: Export; blocked: 
               <tr>
                 <th>Account</th>
                 <th>State</th>
-                <th className="num from-desk">Ends</th>
+                <th className="num from-desk">Expires</th>
                 <th>
                   <span className="vh">Actions</span>
                 </th>

@@ -87,7 +87,7 @@ export function ImportDialog({ account, start, offer, taken, onClose }: Props) {
             value={form.from}
             onChange={set('from')}
             options={[
-              { value: 'account', label: 'An account of ours' },
+              { value: 'account', label: 'This organisation' },
               { value: 'key', label: 'Another organisation' },
             ]}
           />
@@ -107,8 +107,8 @@ export function ImportDialog({ account, start, offer, taken, onClose }: Props) {
           />
         </>
       )}
-      <PlainField label="Subject there" mono subject value={form.subject} onChange={set('subject')} error={reasons.subject ?? shown('subject')} placeholder="orders.eu.>" help="What the other account exports, or a part of it." />
-      <PlainField label="Subject here" mono subject optional value={form.local} onChange={set('local')} error={reasons.local_subject ?? errors.local} placeholder={form.subject || 'the same'} help="Empty: the same. $1 stands for the first wildcard." />
+      <PlainField label="Remote subject" mono subject value={form.subject} onChange={set('subject')} error={reasons.subject ?? shown('subject')} placeholder="orders.eu.>" help="What the other account exports, or a part of it." />
+      <PlainField label="Local subject" mono subject optional value={form.local} onChange={set('local')} error={reasons.local_subject ?? errors.local} placeholder={form.subject || 'the same'} help="Empty: the same. $1 stands for the first wildcard." />
       {form.type === 'service' ? (
         <CheckField checked={form.share} onChange={set('share')} text="Let the service see who asks" help="Address, name and user of the client." />
       ) : (

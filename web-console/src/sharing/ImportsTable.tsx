@@ -38,7 +38,7 @@ export function ImportsTable({ rows, blocked, onEdit }: { rows: readonly Import[
             <th>Subject</th>
             <th className="from-desk">From</th>
             <th>State</th>
-            <th className="num from-desk from-1060">Ends</th>
+            <th className="num from-desk from-1060">Expires</th>
             <th>
               <span className="vh">Actions</span>
             </th>

@@ -47,7 +47,7 @@ export function StreamOffers({ account }: { account: string }) {
                 <Table.Th>Stream</Table.Th>
                 <Table.Th className="from-desk">Key of its account</Table.Th>
                 <Table.Th>State</Table.Th>
-                <Table.Th className="num from-desk">Ends</Table.Th>
+                <Table.Th className="num from-desk">Expires</Table.Th>
                 <Table.Th>
                   <span className="vh">Actions</span>
                 </Table.Th>

@@ -39,7 +39,7 @@ export function StreamShares({ account, stream, empty }: { account: string; stre
                 <Table.Th>Stream</Table.Th>
                 <Table.Th>Shared with</Table.Th>
                 <Table.Th>State</Table.Th>
-                <Table.Th className="num from-desk">Ends</Table.Th>
+                <Table.Th className="num from-desk">Expires</Table.Th>
                 <Table.Th>
                   <span className="vh">Actions</span>
                 </Table.Th>

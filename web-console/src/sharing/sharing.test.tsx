@@ -47,7 +47,7 @@ it('accepts an offer and goes on to its import', async () => {
   const { state, user } = renderApp(`${A}?tab=offers`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Accept tolls' }));
   const dialog = await screen.findByRole('dialog', { name: /Import tolls/ });
-  expect(within(dialog).getByLabelText<HTMLInputElement>('Subject there').value).toBe('tolls.eu.*');
+  expect(within(dialog).getByLabelText<HTMLInputElement>('Remote subject').value).toBe('tolls.eu.*');
   await user.click(within(dialog).getByRole('button', { name: 'Create import' }));
   await expect.poll(() => state.access.imports.some((entry) => entry.name === 'tolls' && entry.share_id === OFFER.share_id)).toBe(true);
 });

@@ -32,11 +32,11 @@ export function useShareTarget(owner: string, taken: readonly (string | null)[])
   const fields = (
     <>
       <Choice
-        label="With"
+        label="Share with"
         value={to}
         onChange={setTo}
         options={[
-          { value: 'own', label: 'An account of ours' },
+          { value: 'own', label: 'This organisation' },
           { value: 'other', label: 'An account of another organisation' },
         ]}
       />
@@ -68,7 +68,7 @@ export function useShareTarget(owner: string, taken: readonly (string | null)[])
       <CheckField checked={ends} onChange={setEnds} text="It ends by itself" />
       {ends ? (
         <DurationField
-          label="Ends after"
+          label="Expires after"
           placeholder=""
           value={life}
           unit={unit}

@@ -9,8 +9,8 @@ import { BillingRead } from '../billing/parts';
 type Node = Capacity['nodes'][number];
 
 const STORES = [
-  { kind: 'storage', label: 'Storage on file' },
-  { kind: 'memory', label: 'Storage in memory' },
+  { kind: 'storage', label: 'File storage' },
+  { kind: 'memory', label: 'Memory storage' },
 ] as const;
 
 function NodeLevels({ node }: { node: Node }) {
@@ -47,7 +47,7 @@ function Allocation({ capacity: { nodes, allocated, unlimited_tenants: unlimited
   return (
     <Section
       first
-      title="Handed out to accounts"
+      title="Allocated to accounts"
       aside={unlimited ? `not counting ${plural(unlimited, 'tenant')} without a limit` : null}
     >
       <table>
@@ -55,8 +55,8 @@ function Allocation({ capacity: { nodes, allocated, unlimited_tenants: unlimited
         <thead>
           <tr>
             <th>Limit</th>
-            <th className="num">Handed out</th>
-            <th className="num">The nodes have</th>
+            <th className="num">Allocated</th>
+            <th className="num">Node capacity</th>
           </tr>
         </thead>
         <tbody>

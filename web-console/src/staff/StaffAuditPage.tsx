@@ -53,7 +53,7 @@ export function StaffAudit({ org }: { org?: string }) {
     <Listing
       query={query}
       what="the staff audit log"
-      columns={['Time', 'What', 'Who']}
+      columns={['Time', 'Action', 'Actor']}
       empty={<p className="ink2">Staff have changed nothing yet.</p>}
     >
       {(events) => (
@@ -63,8 +63,8 @@ export function StaffAudit({ org }: { org?: string }) {
             <thead>
               <tr>
                 <th className="from-desk">Time</th>
-                <th>What</th>
-                <th className="from-desk">Who</th>
+                <th>Action</th>
+                <th className="from-desk">Actor</th>
               </tr>
             </thead>
             <tbody>

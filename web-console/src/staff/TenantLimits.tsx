@@ -95,7 +95,7 @@ export function TenantLimits({ detail }: { detail: TenantDetail }) {
         <thead>
           <tr>
             <th>Limit</th>
-            <th className="num from-desk">Handed out</th>
+            <th className="num from-desk">Allocated</th>
             <th className="num">Allowed</th>
             <th>
               <span className="vh">Actions</span>
