@@ -113,16 +113,31 @@ class ArchiveLimitsTest {
     }
 
     @Test
-    void publishesWithoutAReplyAreCountedWhenASlowUploadRefusesThem() {
+    void aSlowUploadDelaysPublishesAndRefusesNone() {
         start(plan(-1, -1), TEN_MESSAGES);
         node.loops.remote = task -> {
             var _ = node.loop.schedule(5 * SECOND, task);
+        };
+        publish(20);
+        TestingNode.Inbox waiting = send(4);
+        assertThat(waiting.messages).isEmpty();
+        node.loop.advance(20 * SECOND);
+
+        assertThat(waiting.messages).hasSize(4);
+        assertThat(state("messages")).isEqualTo(24);
+    }
+
+    @Test
+    void publishesWithoutAReplyAreCountedWhenAHangingUploadRefusesThem() {
+        start(plan(-1, -1), TEN_MESSAGES);
+        node.loops.remote = task -> {
+            var _ = node.loop.schedule(31 * SECOND, task);
         };
         for (int i = 0; i < 30; i++) {
             node.send("S", null, PAYLOAD);
             node.loop.runAll();
         }
-        node.loop.advance(10 * SECOND);
+        node.loop.advance(40 * SECOND);
 
         assertThat(state("messages")).isEqualTo(20);
         assertThat(node.api("STREAM.STATUS.S", "").get("refused_without_reply").asInt())

@@ -75,8 +75,9 @@ final class StreamArchiver {
         } catch (StorageException e) {
             planning.failed(e);
         }
-        boolean failing =
-                planning.failing() || epoch.failing() || uploads.failing() || rewrites.failing() || sweeps.failing();
+        boolean uploadsFailing = planning.failing() || epoch.failing() || uploads.failing();
+        stream.archive().noteUploadsFailing(uploadsFailing || !context.archive().objects().isStarted());
+        boolean failing = uploadsFailing || rewrites.failing() || sweeps.failing();
         context.jobs().report(stream, new ArchiveJobs.Health(failing, rewrites.eraseSeconds(), reported));
         wake();
     }

@@ -56,12 +56,13 @@ public final class ArchiveMap implements OptionalState {
     private long writtenBytes;
     private long objectsHash;
 
-    /** Local to this replica, as are the next three. */
+    /** Local to this replica, as are the next four. */
     private long changeIndex;
 
     private long archivedAtSource;
     private Runnable watcher;
     private long moveWaitsUntil = Long.MIN_VALUE;
+    private boolean uploadsFailing;
 
     public ArchiveMap(StreamStore store) {
         this.store = store;
@@ -222,6 +223,14 @@ public final class ArchiveMap implements OptionalState {
     /** Notes that a move of the stream waits for the object store, at a time of the steady clock. */
     public void noteMoveWaits(long now) {
         moveWaitsUntil = now + MOVE_WAIT_NANOS;
+    }
+
+    public void noteUploadsFailing(boolean failing) {
+        uploadsFailing = failing;
+    }
+
+    public boolean uploadsFailing() {
+        return uploadsFailing;
     }
 
     public boolean moveWaits(long now) {

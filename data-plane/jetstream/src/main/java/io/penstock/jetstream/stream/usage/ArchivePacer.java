@@ -15,8 +15,11 @@ import org.slf4j.LoggerFactory;
  * order, within the bounds of {@link Ingest}, and are refused while uploads have stalled. Owned by the loop.
  */
 public final class ArchivePacer {
-    /** Below the 5 s after which most clients give up on a publish. */
+    /** The wait while uploads fail. It is below the 5 s after which most clients give up on a publish. */
     private static final long MAX_STALL_NANOS = 4_000_000_000L;
+
+    /** The wait for an upload that has not failed. A stream's first one also needs a checkpoint and a probe. */
+    private static final long MAX_UPLOAD_NANOS = 30_000_000_000L;
 
     private static final long POLL_NANOS = 10_000_000L;
 
@@ -78,10 +81,11 @@ public final class ArchivePacer {
     }
 
     private void poll() {
+        long maxWait = machine.archive().uploadsFailing() ? MAX_STALL_NANOS : MAX_UPLOAD_NANOS;
         try {
             while (!waiting.isEmpty()) {
                 boolean room = hasRoom();
-                if (!room && loop.steady() - stalledSince < MAX_STALL_NANOS && !Resources.archiveFull(account)) {
+                if (!room && loop.steady() - stalledSince < maxWait && !Resources.archiveFull(account)) {
                     break;
                 }
                 if (!room && loop.steady() >= quietUntil && !Resources.archiveFull(account)) {
