@@ -5190,6 +5190,11 @@ export interface components {
              * @description How many of `streams` are object buckets.
              */
             object_buckets?: number;
+            /**
+             * Format: int64
+             * @description How many of `streams` store snapshots, or are deleted and can be restored.
+             */
+            hidden_streams?: number;
             /** Format: int64 */
             consumers: number;
             /**
@@ -5202,6 +5207,16 @@ export interface components {
              * @description Bytes.
              */
             memory_bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes that `max_bytes` reserves beyond `storage_bytes`. The limit counts both. With more than 256 streams it can be a minute old.
+             */
+            unused_reserved_storage_bytes?: number;
+            /**
+             * Format: int64
+             * @description The same for `memory_bytes`.
+             */
+            unused_reserved_memory_bytes?: number;
             /**
              * Format: int64
              * @description Bytes in object storage, counted once. `storage_bytes` leaves them out.
@@ -7378,7 +7393,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused" | "mqtt_sessions_full" | "mqtt_retained_full" | "retention_near" | "consumer_stuck" | "unrouted_messages" | "slow_consumers" | "connections_full";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused" | "mqtt_sessions_full" | "mqtt_retained_full" | "retention_near" | "consumer_stuck" | "unrouted_messages" | "slow_consumers" | "connections_full" | "stream_unavailable" | "stream_full" | "stream_conflict" | "consumer_behind" | "storage_full" | "memory_full" | "streams_full" | "consumers_full";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -7427,7 +7442,7 @@ export interface components {
              * @enum {string}
              */
             state: "fault" | "watch" | "held" | "steady";
-            /** @description Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, `consumers`, `superseded` or `sealed`. New ones may be added. */
+            /** @description Null when steady. Consumers: a `stall_reason`, `behind`, `standby` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, `consumers`, `superseded` or `sealed`. New ones may be added. */
             reason: string | null;
             message: string;
         };
@@ -10593,8 +10608,13 @@ export interface components {
             name: string;
             /** @description For new messages; the restored ones keep their subjects. Left out: the name, or with `keep_settings` the former subjects. */
             subjects?: string[];
-            /** @description Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. Left out, the stream has none of them. */
+            /** @description Keeps subjects, subject transform, republish, mirror, sources, schedules, `max_age` and `max_bytes`. Left out, the stream has none of them. */
             keep_settings?: boolean;
+            /**
+             * Format: int64
+             * @description The new stream's byte limit, which is reserved from the account's storage. At least the snapshot's `stream_bytes`, or -1 for none. Left out: none, unless the settings are kept or the account requires one.
+             */
+            max_bytes?: number;
         };
         SnapshotSchedule: {
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */

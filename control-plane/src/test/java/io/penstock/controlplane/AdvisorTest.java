@@ -38,7 +38,7 @@ class AdvisorTest extends ApiTest {
         assertThat(maxBytes()).isEqualTo(-1);
 
         assertThat(fix(api, finding, "", Map.of()).text("applied")).isEqualTo("true");
-        assertThat(maxBytes()).isEqualTo(50_000_000);
+        assertThat(maxBytes()).isEqualTo(50 << 20);
         assertThat(listed("")).isEmpty();
         assertThat(api.get("/v1/orgs/" + tenant.org() + "/audit-events").body().findValuesAsText("action"))
                 .contains("stream.updated", "finding.fixed");
@@ -103,14 +103,14 @@ class AdvisorTest extends ApiTest {
                 Map.of("name", "S", "subjects", List.of("s"), "retention", "workqueue"));
         bean(TestingBroker.class).publish(tenant.account(), "s", "a job");
         JsonNode finding = check().get(0);
-        assertThat(finding.at("/fixes/0/max_bytes").asLong()).isEqualTo(50_000_000);
+        assertThat(finding.at("/fixes/0/max_bytes").asLong()).isEqualTo(50 << 20);
         for (int tooSmall : List.of(-1, 0, 1)) {
             assertThat(fix(api, finding, "", Map.of("max_bytes", tooSmall)).text("invalid_parameters.0.field"))
                     .isEqualTo("max_bytes");
         }
-        assertThat(fix(api, finding, "", Map.of("max_bytes", 70_000_000)).text("fix.label"))
-                .isEqualTo("Limit it to 70 MB");
-        assertThat(maxBytes()).isEqualTo(70_000_000);
+        assertThat(fix(api, finding, "", Map.of("max_bytes", 70 << 20)).text("fix.label"))
+                .isEqualTo("Limit it to 70 MiB");
+        assertThat(maxBytes()).isEqualTo(70 << 20);
         assertThat(api.get(tenant.accountPath() + "/streams/S").text("discard")).isEqualTo("new");
     }
 

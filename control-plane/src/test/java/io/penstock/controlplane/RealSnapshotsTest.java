@@ -118,6 +118,35 @@ class RealSnapshotsTest extends ApiTest {
     }
 
     @Test
+    void aStreamThatReservesMostOfItsAccountIsRestoredBesideItself() {
+        api.patch(tenant.accountPath(), Map.of("limits", Map.of("jetstream", Map.of("storage_bytes", 20_000_000))));
+        until(api, tenant.accountPath(), "sync.state", "synced");
+        api.patch(streams + "/ORDERS", Map.of("max_bytes", 12_000_000), "If-Match", "*");
+        String snapshot = snapshots + "/"
+                + api.post(snapshots, Map.of("stream", "ORDERS")).text("id");
+        until(api, snapshot, "state", "ready");
+        Answer account = api.get(tenant.accountPath());
+        assertThat(account.text("usage.hidden_streams")).isEqualTo("1");
+        assertThat(Long.parseLong(account.text("usage.unused_reserved_storage_bytes")))
+                .isEqualTo(
+                        12_000_000 - Long.parseLong(api.get(streams + "/ORDERS").text("state.bytes")));
+
+        String restore = snapshot + "/actions/restore";
+        assertThat(api.post(restore, Map.of("name", "SMALL", "max_bytes", 1_000_000))
+                        .text("invalid_parameters.0.field"))
+                .isEqualTo("max_bytes");
+        assertThat(api.post(restore, Map.of("name", "COPY")).status()).isEqualTo(202);
+        long exact =
+                Long.parseLong(until(api, snapshot, "restore.state", "done").text("stream_bytes"));
+        assertThat(api.post(restore, Map.of("name", "SIZED", "max_bytes", exact))
+                        .status())
+                .isEqualTo(202);
+        until(api, snapshot, "restore.state", "done");
+        Answer sized = api.get(streams + "/SIZED");
+        assertThat(sized.text("max_bytes") + " " + sized.text("state.messages")).isEqualTo(exact + " 4");
+    }
+
+    @Test
     void aSnapshotBeyondTheAccountsStorageFailsAndLeavesNothing() {
         Answer lowered = api.patch(
                 tenant.accountPath(), Map.of("limits", Map.of("jetstream", Map.of("storage_bytes", 1_900_000))));

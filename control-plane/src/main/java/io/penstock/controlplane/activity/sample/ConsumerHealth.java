@@ -1,7 +1,9 @@
 package io.penstock.controlplane.activity.sample;
 
+import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.controlplane.activity.sample.Health.State;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -13,17 +15,22 @@ public final class ConsumerHealth {
     private ConsumerHealth() {}
 
     public static Health of(ConsumerSample consumer, Instant now) {
+        if (consumer.isStandby()) {
+            return new Health(State.HELD, "standby", "Standby");
+        }
         ConsumerInfo info = consumer.info();
-        boolean behind =
-                consumer.lag().filter(lag -> lag.compareTo(LONG_LAG) >= 0).isPresent();
+        boolean behind = isBehind(consumer);
         boolean acking = BrokerTimes.of(info.lastAck())
-                .filter(last -> last.plus(LONG_LAG).isAfter(now))
+                .filter(last -> last.plus(patience(info)).isAfter(now))
                 .isPresent();
         State blocked = behind && !acking ? State.FAULT : State.WATCH;
         String reason = consumer.status().isMissingNode()
                 ? reasonByFigures(info)
                 : consumer.status().path("stall_reason").asText("");
 
+        if (info.name().startsWith(ConnectorNames.consumer("conn_")) && "nobody_pulling".equals(reason)) {
+            return new Health(State.WATCH, reason, "Its connector is not copying");
+        }
         return switch (reason) {
             case "" -> moving(info, behind);
             case "paused" -> new Health(State.HELD, reason, "Paused");
@@ -42,6 +49,21 @@ public final class ConsumerHealth {
                         "All " + Health.count(info.numAckPending()) + " messages it may hold are unacknowledged");
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
+    }
+
+    public static boolean isBehind(ConsumerSample consumer) {
+        return consumer.lag()
+                .filter(lag -> lag.compareTo(patience(consumer.info())) >= 0)
+                .isPresent();
+    }
+
+    /** A worker that is within its hold is not late. */
+    private static Duration patience(ConsumerInfo info) {
+        return info.numAckPending() == 0
+                ? LONG_LAG
+                : LONG_LAG.plusNanos(ConsumerMetadata.asFields(info.config())
+                        .path(ConsumerMetadata.HOLD)
+                        .asLong());
     }
 
     /** Whether the broker is about to delete an unattended consumer, such as one that listed a bucket's keys. */

@@ -20,7 +20,12 @@ public record ConsumerSample(ConsumerInfo info, JsonNode status, Optional<Durati
         return info.stream();
     }
 
+    /** A copy on a failover mirror, or a consumer of a superseded stream. It delivers nothing, so it has no lag. */
+    public boolean isStandby() {
+        return info.json().path("standby").asBoolean();
+    }
+
     public long lagMessages() {
-        return info.unprocessed();
+        return isStandby() ? 0 : info.unprocessed();
     }
 }

@@ -18,7 +18,7 @@ public record Health(
         State state,
 
         @Nullable
-        @Doc("Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: "
+        @Doc("Null when steady. Consumers: a `stall_reason`, `behind`, `standby` or `redelivering`. Streams: "
                 + "`no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, "
                 + "`consumers`, `superseded` or `sealed`. New ones may be added.")
         String reason,

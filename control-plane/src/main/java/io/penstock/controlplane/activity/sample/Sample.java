@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param streams in the order of their names, those of buckets included, without deleted ones
  * @param streamsComplete false when a bound cut the list, or a part of it could not be read
  * @param streamTotal how many streams the account has, listed or not
- * @param usage the answer to {@code $JS.API.INFO}; a missing node when it was not read
+ * @param usage the answer to {@code $JS.API.INFO} with its unused reservations; a missing node when it was not read
  */
 public record Sample(
         String accountId,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.activity.connection.AccountTraffic;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.stream.StreamKind;
@@ -90,6 +91,7 @@ public class SampleReader {
             JsonNode usage,
             Optional<Traffic> counted) {
         List<StreamInfo> living = listed.rows().stream().map(StreamInfo::new).toList();
+        JsonNode reserved = Reservations.addTo(usage, living);
         if (!living.isEmpty()) {
             Predicate<StreamInfo> deleted = tenancy.runAs(orgId, scope -> records.deletedIn(accountId));
             living = living.stream()
@@ -98,7 +100,7 @@ public class SampleReader {
                     .toList();
         }
         long total = listed.total() - (listed.rows().size() - living.size());
-        return new Sample(accountId, time, reading.streams(living), listed.complete(), total, usage, counted);
+        return new Sample(accountId, time, reading.streams(living), listed.complete(), total, reserved, counted);
     }
 
     /** A sum that lacks a region would show as a drop. */

@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** The rules for a stream's health. Pure. */
-final class StreamHealth {
+public final class StreamHealth {
     /** From this fill on, a stream that refuses messages when it is full needs a look. */
     private static final int NEARLY_FULL_PERCENT = 80;
 
     private StreamHealth() {}
 
     /** What is wrong with the stream itself, worst first. */
-    static List<Health> problems(StreamSample stream) {
+    public static List<Health> problems(StreamSample stream) {
+        if (stream.isSuperseded()) {
+            return List.of();
+        }
         List<Health> found = new ArrayList<>();
         replicas(stream.info()).ifPresent(found::add);
         fill(stream.info()).ifPresent(found::add);
@@ -30,6 +33,9 @@ final class StreamHealth {
 
     /** The worst of its own problems and those of its consumers; its own come first among equals. */
     static Health of(StreamSample stream, List<Health> problems, List<Health> consumers) {
+        if (stream.isSuperseded()) {
+            return new Health(State.HELD, "superseded", "Replaced by its promoted mirror");
+        }
         List<State> troubled = consumers.stream()
                 .map(Health::state)
                 .filter(State::needsLook)
@@ -42,9 +48,6 @@ final class StreamHealth {
         if (!troubled.isEmpty()) {
             String who = troubled.size() == 1 ? "A consumer needs" : Health.count(troubled.size()) + " consumers need";
             return new Health(troubled.getFirst(), "consumers", who + " a look");
-        }
-        if (stream.info().json().hasNonNull("superseded_by")) {
-            return new Health(State.HELD, "superseded", "Replaced by its promoted mirror");
         }
         return stream.info().isSealed() ? new Health(State.HELD, "sealed", "Sealed") : Health.STEADY;
     }
@@ -67,13 +70,13 @@ final class StreamHealth {
         long current =
                 online.stream().filter(peer -> peer.path("current").asBoolean()).count() + 1;
         return size > 1 && current <= majority
-                ? Optional.of(new Health(State.WATCH, "no_spare_replica", "No replica to spare"))
+                ? Optional.of(new Health(State.WATCH, "no_spare_replica", "One more failure stops writes"))
                 : Optional.empty();
     }
 
     private static Optional<Health> fill(StreamInfo info) {
         double percent = Math.max(percent(info, "bytes", "max_bytes"), percent(info, "messages", "max_msgs"));
-        if (!info.discardsNew() || percent < NEARLY_FULL_PERCENT) {
+        if (!info.discardsNew() || info.isSealed() || percent < NEARLY_FULL_PERCENT) {
             return Optional.empty();
         }
         return Optional.of(

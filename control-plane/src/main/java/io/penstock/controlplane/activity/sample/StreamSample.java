@@ -19,6 +19,11 @@ public record StreamSample(
         return info.hasState();
     }
 
+    /** Whether a promoted mirror has taken over its work. */
+    public boolean isSuperseded() {
+        return info.json().hasNonNull("superseded_by");
+    }
+
     public long consumerCount() {
         return consumersComplete ? consumers.size() : info.consumerCount();
     }

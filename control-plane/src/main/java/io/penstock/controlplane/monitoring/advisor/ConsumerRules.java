@@ -2,9 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
-import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
@@ -55,10 +53,7 @@ final class ConsumerRules {
     }
 
     void check(Trends trends, Verdicts verdicts) {
-        abandoned().or(this::stuck).ifPresent(verdicts::found);
-        if (consumer.lag().isEmpty()) {
-            verdicts.undecided(FindingKind.CONSUMER_STUCK, target, basis());
-        }
+        abandoned().ifPresent(verdicts::found);
         if (List.of("explicit", "all").contains(config.path("ack_policy").asText())) {
             retries(trends, verdicts);
             unboundedOrLost().ifPresent(verdicts::found);
@@ -337,30 +332,6 @@ final class ConsumerRules {
                         "The consumer is deleted, and with it the messages that no other consumer needs. This cannot be undone.",
                         List.of(),
                         Fix.newBody())));
-    }
-
-    /** Refused dead letters have their own finding. A worker that is within its hold is not stuck. */
-    private Optional<Finding> stuck() {
-        Health health = ConsumerHealth.of(consumer, now);
-        Duration lag = consumer.lag().orElse(Duration.ZERO);
-        Duration patience = thresholds.window().plus(consumer.info().numAckPending() > 0 ? hold() : Duration.ZERO);
-        boolean acking = Facts.time(consumer.info().lastAck())
-                .filter(now.minus(patience)::isBefore)
-                .isPresent();
-        if (health.state() != Health.State.FAULT
-                || "dead_letter_refused".equals(health.reason())
-                || acking
-                || lag.compareTo(patience) < 0) {
-            return Optional.empty();
-        }
-        return finding(
-                FindingKind.CONSUMER_STUCK,
-                Severity.WARNING,
-                "The consumer is stuck",
-                health.message() + ". Its oldest message has waited " + Figures.span(lag) + ".",
-                List.of(Evidence.span("Lag", lag), Evidence.count("Messages waiting", consumer.lagMessages())),
-                "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.",
-                List.of());
     }
 
     private long maxDeliver() {

@@ -142,7 +142,7 @@ final class DurabilityRules {
                 FindingKind.NO_REPLICA_TO_SPARE,
                 offline > 0 ? Severity.CRITICAL : Severity.WARNING,
                 stream,
-                "There is no replica to spare",
+                "One more failure stops writes",
                 "%d of %d replicas are up, and writes need %d. If one more fails, writes stop."
                         .formatted(replicas - offline, replicas, majority),
                 List.of(

@@ -62,10 +62,10 @@ record Facts(
         return sample().time();
     }
 
-    /** The advisor's fixes, such as a delivery limit, would make such a consumer's connector lose messages. */
-    boolean belongsToConnector(ConsumerSample consumer) {
+    Optional<ConnectorRows.Health> connectorOf(ConsumerSample consumer) {
         return connectors.stream()
-                .anyMatch(one -> ConnectorNames.consumer(one.id()).equals(consumer.name()));
+                .filter(one -> ConnectorNames.consumer(one.id()).equals(consumer.name()))
+                .findFirst();
     }
 
     boolean isComplete() {

@@ -8,11 +8,7 @@ import java.util.Locale;
 
 /** Writes figures for people. Pure. */
 public final class Figures {
-    private static final List<String> SIZES = List.of("B", "KB", "MB", "GB", "TB", "PB", "EB");
-    private static final List<String> BINARY_SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
-    private static final int KIB = 1024;
-    private static final int MIB = KIB * KIB;
-    private static final int THOUSAND = 1000;
+    private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
     private Figures() {}
 
@@ -24,18 +20,12 @@ public final class Figures {
         return count(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
-    /** As in the console, a size that is round only in binary units is written in those. */
+    /** Binary units, rounded down, as in the console and the broker's refusals. */
     public static String bytes(long bytes) {
-        boolean binary = bytes < MIB
-                ? bytes % KIB == 0 && bytes % THOUSAND != 0
-                : bytes % (MIB / 4) == 0 && bytes % (THOUSAND * THOUSAND) != 0;
-        int step = binary ? KIB : THOUSAND;
-        double value = (double) bytes;
-        int unit = 0;
-        for (; value >= step; unit++) {
-            value /= step;
-        }
-        return oneDecimal(value) + " " + (binary ? BINARY_SIZES : SIZES).get(unit);
+        int unit = (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10;
+        BigDecimal amount =
+                BigDecimal.valueOf(bytes).divide(BigDecimal.valueOf(1L << (10 * unit)), 2, RoundingMode.DOWN);
+        return amount.stripTrailingZeros().toPlainString() + " " + SIZES.get(unit);
     }
 
     public static String span(Duration span) {

@@ -31,7 +31,7 @@ public record Finding(
 
     /** Worst first. */
     public enum Severity {
-        /** Messages are being lost, or soon will be. */
+        /** Work has stopped, or messages are being lost or soon will be. */
         CRITICAL,
         WARNING,
         /** A setting that is unsafe, but has done no harm. */

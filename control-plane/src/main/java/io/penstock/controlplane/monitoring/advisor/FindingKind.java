@@ -35,7 +35,15 @@ public enum FindingKind {
     CONSUMER_STUCK(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     UNROUTED_MESSAGES(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
     SLOW_CONSUMERS(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
-    CONNECTIONS_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE);
+    CONNECTIONS_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    STREAM_UNAVAILABLE(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    STREAM_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    STREAM_CONFLICT(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    CONSUMER_BEHIND(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    STORAGE_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    MEMORY_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    STREAMS_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE),
+    CONSUMERS_FULL(Permission.ACCOUNTS_READ, Permission.CREDENTIALS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -56,6 +64,11 @@ public enum FindingKind {
     /** The previous release fails on reading these kinds, so they are stored apart from the others. */
     public boolean isNew() {
         return compareTo(RETENTION_NEAR) >= 0;
+    }
+
+    /** Whether a mild case is advice and a worse one a warning. */
+    public boolean startsAsAdvice() {
+        return this == CONSUMER_BEHIND || this == STORAGE_FULL || this == MEMORY_FULL;
     }
 
     @JsonValue

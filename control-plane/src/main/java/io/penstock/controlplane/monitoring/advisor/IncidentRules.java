@@ -5,7 +5,6 @@ import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
-import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
@@ -21,9 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The findings on work that has stopped: dead letters, stalled origins and connectors, failed snapshots, a full archive and lost sites. Pure. */
+/** The findings on work that has stopped: dead letters, stalled origins and connectors, failed snapshots and lost sites. Pure. */
 final class IncidentRules {
-    private static final double NEARLY_FULL = 0.9;
 
     private final Facts facts;
     private final Duration outageAfter;
@@ -36,7 +34,6 @@ final class IncidentRules {
     void check(Verdicts verdicts) {
         deadLetters(verdicts);
         facts.connectors().forEach(connector -> connector(connector, verdicts));
-        archive(verdicts);
         facts.sample().streams().forEach(stream -> copies(stream, verdicts));
         facts.snapshotRuns().forEach(run -> snapshot(run, verdicts));
         facts.sites()
@@ -60,7 +57,9 @@ final class IncidentRules {
     private void deadLetters(Verdicts verdicts) {
         Map<String, List<ConsumerSample>> bySubject = new HashMap<>();
         facts.sample().streams().stream()
+                .filter(stream -> !stream.isSuperseded())
                 .flatMap(stream -> stream.consumers().stream())
+                .filter(consumer -> !consumer.isStandby())
                 .forEach(consumer -> consumer.info()
                         .deadLetterSubject()
                         .ifPresent(subject -> bySubject
@@ -185,48 +184,6 @@ final class IncidentRules {
         }
     }
 
-    private void archive(Verdicts verdicts) {
-        JsonNode usage = facts.sample().usage();
-        boolean wanted = facts.sample().streams().stream()
-                .anyMatch(stream -> ArchiveSetting.anyIn(stream.info().config()));
-        if (!usage.isObject() || (!wanted && !facts.sample().streamsComplete())) {
-            verdicts.undecided(FindingKind.ARCHIVE_FULL);
-            return;
-        }
-        long used = usage.path("archived_bytes").asLong();
-        long limit = usage.path("max_archived_bytes").asLong(-1);
-        if (wanted && limit >= 0 && (double) used >= NEARLY_FULL * (double) limit) {
-            boolean full = used >= limit;
-            verdicts.found(incident(
-                    FindingKind.ARCHIVE_FULL,
-                    full ? Severity.CRITICAL : Severity.WARNING,
-                    Target.account(),
-                    full ? "The archive is full" : "The archive is nearly full",
-                    "At its limit, messages stay on disk. Publishers are refused when there is no more room.",
-                    List.of(Evidence.bytes("Archived", used), Evidence.bytes("Limit", limit)),
-                    "Raise the account's archive limit under Settings, or lower a stream's max_age or max_bytes."));
-        }
-    }
-
-    /** @param limit not positive if there is none */
-    static Optional<Finding> nearLimit(FindingKind kind, String what, long used, long limit, String advice) {
-        if (limit <= 0 || (double) used < NEARLY_FULL * (double) limit) {
-            return Optional.empty();
-        }
-        boolean full = used >= limit;
-        return Optional.of(new Finding(
-                kind,
-                full ? Severity.CRITICAL : Severity.WARNING,
-                Target.account(),
-                what + (full ? " are at their limit" : " are near their limit"),
-                "The account has " + Figures.count(used) + " of " + Figures.count(limit)
-                        + ". At the limit, new ones are refused.",
-                List.of(Evidence.count(what, used), Evidence.count("Limit", limit)),
-                advice,
-                List.of(),
-                ""));
-    }
-
     private void site(EdgeSiteStates.State site, Verdicts verdicts) {
         Target target = new Target(Target.Type.EDGE_SITE, site.name(), null, site.id());
         if (!site.known()) {
@@ -258,9 +215,9 @@ final class IncidentRules {
         return span.compareTo(outageAfter) >= 0;
     }
 
-    /** A sealed stream has stopped copying on purpose. */
+    /** A sealed or superseded stream has stopped copying on purpose. */
     private static Stream<JsonNode> origins(StreamSample stream) {
-        return stream.info().isSealed()
+        return stream.info().isSealed() || stream.isSuperseded()
                 ? Stream.empty()
                 : Stream.concat(
                         Stream.of(stream.status().path("mirror")),

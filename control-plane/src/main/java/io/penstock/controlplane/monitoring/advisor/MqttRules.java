@@ -68,7 +68,7 @@ final class MqttRules {
     }
 
     private static void limits(JsonNode counts, Verdicts verdicts) {
-        IncidentRules.nearLimit(
+        LimitRules.nearLimit(
                         FindingKind.MQTT_SESSIONS_FULL,
                         "MQTT sessions and shared groups",
                         counts.path("sessions").asLong()
@@ -77,7 +77,7 @@ final class MqttRules {
                         "Remove offline sessions on the MQTT page, and give each device a fixed client id."
                                 + " The limit is twice the account's limit of connections, up to 100,000.")
                 .ifPresent(verdicts::found);
-        IncidentRules.nearLimit(
+        LimitRules.nearLimit(
                         FindingKind.MQTT_RETAINED_FULL,
                         "Retained MQTT topics",
                         counts.at("/retained/messages").asLong(),

@@ -3,12 +3,14 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Predicts when a stream's limits will remove messages that a consumer still needs. Pure. */
 final class RetentionRules {
@@ -23,11 +25,11 @@ final class RetentionRules {
     /** A limit, and how much of it lies between the consumer's oldest message and the end of the stream. */
     private record Use(String field, long used, long limit) {}
 
-    static void check(Instant now, StreamSample stream, ConsumerSample consumer, Trends trends, Verdicts verdicts) {
+    static void check(Facts facts, StreamSample stream, ConsumerSample consumer, Trends trends, Verdicts verdicts) {
         Target target = Target.ofConsumer(stream.name(), consumer.name());
         Duration lag = consumer.lag().orElse(Duration.ZERO);
         double soonest = (double) HORIZON.toSeconds();
-        for (Use use : uses(now, stream.info(), consumer, lag)) {
+        for (Use use : uses(facts.now(), stream.info(), consumer, lag)) {
             Trends.Counter level =
                     new Trends.Counter(use.field(), target, consumer.info().created());
             if (consumer.lag().isEmpty()) {
@@ -38,7 +40,13 @@ final class RetentionRules {
                 double seconds = (double) Math.max(0, use.limit() - use.used()) / growth;
                 if (growth > 0 && seconds <= soonest) {
                     soonest = seconds;
-                    verdicts.found(finding(target, use.field(), seconds, lag, consumer.lagMessages()));
+                    verdicts.found(finding(
+                            facts.connectorOf(consumer).map(ConnectorRows.Health::name),
+                            target,
+                            use.field(),
+                            seconds,
+                            lag,
+                            consumer.lagMessages()));
                 }
             }
         }
@@ -68,7 +76,8 @@ final class RetentionRules {
         return (double) lag.toMillis() / (double) Math.max(1, kept.toMillis());
     }
 
-    private static Finding finding(Target target, String field, double seconds, Duration lag, long waiting) {
+    private static Finding finding(
+            Optional<String> connector, Target target, String field, double seconds, Duration lag, long waiting) {
         long minutes = Math.max(1, Math.round(seconds / 60));
         String left =
                 minutes < 120 ? Figures.count(minutes, "minute") : Figures.count(Math.round(seconds / 3600), "hour");
@@ -76,10 +85,11 @@ final class RetentionRules {
                 FindingKind.RETENTION_NEAR,
                 Severity.WARNING,
                 target,
-                "The consumer is about to lose messages",
+                connector.map(name -> "The connector " + name).orElse("The consumer") + " is about to lose messages",
                 "At the recent rates, the stream's " + field + " reaches this consumer in about " + left + ".",
                 List.of(Evidence.span("Lag", lag), Evidence.count("Messages waiting", waiting)),
-                "Add workers, or raise " + field + " on the stream.",
+                (connector.isPresent() ? "Check the connector's page" : "Add workers") + ", or raise " + field
+                        + " on the stream.",
                 List.of(),
                 "");
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.advisor;
 
+import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.platform.api.Schema;
 import java.time.Instant;
@@ -42,31 +43,35 @@ public record Review(List<Entry> entries, Memory memory) {
     Review next(Facts facts, Thresholds thresholds) {
         Verdicts verdicts = new Verdicts();
         Trends trends = new Trends(memory.marks(), memory.counting(), facts.now(), thresholds.window());
+        new IncidentRules(facts, thresholds).check(verdicts);
         DurabilityRules durability = new DurabilityRules(facts);
+        HealthRules health = new HealthRules(facts, thresholds, trends, verdicts);
         boolean complete = facts.sample().streamsComplete() && facts.mqtt().isPresent();
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
+            if (stream.isSuperseded()) {
+                continue;
+            }
             if (stream.hasState()) {
-                new StreamRules(
-                                thresholds,
-                                stream,
-                                facts.deadLetters().holders().contains(stream.name()))
-                        .check(trends, verdicts);
+                new StreamRules(facts, thresholds, stream).check(trends, verdicts);
                 durability.check(stream, verdicts);
                 SchemaRules.check(stream, thresholds, trends, verdicts);
-                stream.consumers().stream()
-                        .filter(one -> one.info().isDurable())
-                        .forEach(one -> RetentionRules.check(facts.now(), stream, one, trends, verdicts));
-                stream.consumers().stream()
-                        .filter(one -> one.info().isDurable())
-                        .filter(consumer -> !facts.belongsToConnector(consumer))
-                        .forEach(consumer ->
-                                new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));
+            }
+            health.check(stream);
+            for (ConsumerSample consumer : stream.consumers()) {
+                if (consumer.info().isDurable() && !consumer.isStandby()) {
+                    RetentionRules.check(facts, stream, consumer, trends, verdicts);
+                    // A fix such as a delivery limit would make a connector lose messages.
+                    if (facts.connectorOf(consumer).isEmpty()) {
+                        new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts);
+                    }
+                }
+                health.check(consumer);
             }
         }
+        LimitRules.check(facts, verdicts);
         TrafficRules.check(facts, thresholds, trends, verdicts);
         MqttRules.check(facts, thresholds, trends, verdicts);
-        new IncidentRules(facts, thresholds).check(verdicts);
         AccessRules access = new AccessRules(facts, thresholds);
         access.check(memory.seen(), verdicts);
         return new Review(

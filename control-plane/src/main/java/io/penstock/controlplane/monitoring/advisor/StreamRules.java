@@ -19,16 +19,18 @@ import java.util.stream.LongStream;
 
 /** The findings on the limits of one stream. Pure. */
 final class StreamRules {
-    private static final long SMALLEST_BYTE_LIMIT = 50_000_000;
+    private static final long SMALLEST_BYTE_LIMIT = 50L << 20;
 
+    private final Facts facts;
     private final Thresholds thresholds;
     private final StreamSample stream;
     private final StreamInfo info;
     private final Target target;
     private final boolean takesDeadLetters;
 
-    StreamRules(Thresholds thresholds, StreamSample stream, boolean takesDeadLetters) {
-        this.takesDeadLetters = takesDeadLetters;
+    StreamRules(Facts facts, Thresholds thresholds, StreamSample stream) {
+        this.facts = facts;
+        this.takesDeadLetters = facts.deadLetters().holders().contains(stream.name());
         this.thresholds = thresholds;
         this.stream = stream;
         this.info = stream.info();
@@ -42,8 +44,9 @@ final class StreamRules {
     /** A round number that is at least twice what the stream holds. */
     private static long byteLimitFor(StreamSample stream) {
         long least = Math.max(SMALLEST_BYTE_LIMIT, 2 * stream.info().bytes());
-        return LongStream.iterate(1, power -> power * 10)
-                .flatMap(power -> LongStream.of(power, 2 * power, 5 * power))
+        return LongStream.iterate(1L << 20, unit -> unit << 10)
+                .flatMap(unit ->
+                        LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500).map(times -> times * unit))
                 .filter(limit -> limit >= least)
                 .findFirst()
                 .orElseThrow();
@@ -56,6 +59,10 @@ final class StreamRules {
         }
         if (limit("max_bytes") <= 0 && !keepsDeadLetters(stream)) {
             verdicts.found(noByteLimit());
+        }
+        // A failover mirror has its origin's limits and consumers, so the origin reports any loss.
+        if (info.json().has("failover")) {
+            return;
         }
         // A first byte limit or more replicas do not end a loss that the limit on messages causes.
         Object limits = List.of(info.created(), info.config().path("discard"), bindingLimits());
@@ -163,7 +170,7 @@ final class StreamRules {
                         .formatted(
                                 Figures.span(thresholds.window()),
                                 Figures.count(recent, "message"),
-                                last.map(ConsumerSample::name).orElse("a consumer")),
+                                last.map(this::reader).orElse("a consumer")),
                 withFill(Evidence.count("Dropped unread in " + Figures.span(thresholds.window()), recent)),
                 "More room only buys time if the consumer is slower than the publishers. The count includes messages outside a consumer's filter.",
                 keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
@@ -183,7 +190,12 @@ final class StreamRules {
                 "In the last %s, max_age removed %s that a consumer had not received or acknowledged."
                         .formatted(window, Figures.count(expired, "message")),
                 List.of(Evidence.count("Expired unread in " + window, expired), Evidence.span("max_age", age)),
-                "Add workers to the consumer that is behind, or delete it if nobody needs it.",
+                stream.consumers().stream()
+                        .filter(one -> one.info().isDurable())
+                        .max(Comparator.comparingLong(ConsumerSample::lagMessages))
+                        .flatMap(facts::connectorOf)
+                        .map(connector -> "Check the connector " + connector.name() + ", which is furthest behind.")
+                        .orElse("Add workers to the consumer that is behind, or delete it if nobody needs it."),
                 List.of(new Fix(
                         "raise_max_age",
                         Fix.Action.UPDATE_STREAM,
@@ -191,6 +203,12 @@ final class StreamRules {
                         "The stream keeps messages twice as long and needs more storage. Lost messages do not come back.",
                         List.of(new Fix.Change("max_age", Spans.text(age), Spans.text(next))),
                         Fix.newBody().put("max_age", Spans.text(next))))));
+    }
+
+    private String reader(ConsumerSample consumer) {
+        return facts.connectorOf(consumer)
+                .map(connector -> "the connector " + connector.name())
+                .orElse(consumer.name());
     }
 
     /** How many sequences before the stream's first one the consumer never got. */
@@ -234,7 +252,7 @@ final class StreamRules {
         return List.of(limit("max_msgs"), "max_bytes".equals(nearestLimit()) ? limit("max_bytes") : 0);
     }
 
-    private Fix moreRoom() {
+    Fix moreRoom() {
         String field = nearestLimit();
         long next = 2 * Math.min(limit(field), Long.MAX_VALUE / 2);
         java.util.function.LongFunction<String> words = "max_bytes".equals(field) ? Figures::bytes : Figures::count;

@@ -53,7 +53,7 @@ final class TrafficRules {
                     List.of(),
                     ""));
         }
-        IncidentRules.nearLimit(
+        LimitRules.nearLimit(
                         FindingKind.CONNECTIONS_FULL,
                         "Connections",
                         traffic.connections(),

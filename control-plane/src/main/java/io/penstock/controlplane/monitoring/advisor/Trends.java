@@ -107,6 +107,17 @@ final class Trends {
                 : 1000.0 * (double) (level - first.amount()) / (double) (now - first.from());
     }
 
+    /** Notes whether a state holds, and returns whether every check within the last {@code span} saw it. */
+    boolean lasts(Counter state, boolean holds, Duration span) {
+        Mark mark = before.get(state.key());
+        boolean held = mark != null && mark.value() > 0 && mark.settings() == hash(state);
+        long since = held ? mark.since() : now;
+        if (holds || held) {
+            after.put(state.key(), new Mark(hash(state), since, holds ? 1 : 0, List.of()));
+        }
+        return holds && now - since >= span.toMillis();
+    }
+
     /** The broker did not tell the counter. Its value at the next check must not pass for recent growth. */
     void unread(Counter counter) {
         allRead = false;

@@ -26,6 +26,10 @@ final class Verdicts {
         undecidedKinds.add(kind);
     }
 
+    boolean has(FindingKind kind, Target target) {
+        return found.containsKey(Finding.key(kind, target));
+    }
+
     Map<String, Finding> found() {
         return found;
     }

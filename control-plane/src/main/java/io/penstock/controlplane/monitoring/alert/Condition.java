@@ -1,6 +1,7 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.Figures;
@@ -105,11 +106,16 @@ record Condition(
             return new State.Ended(AlertEntity.Resolution.RULE_CHANGED);
         }
         Target target = subject.target();
-        if (!target.isKnownIn(seen.sample())) {
+        // A stream without a leader has no state, which is a finding itself.
+        if (!target.isKnownIn(seen.sample())
+                && !(metric == null && isConfirmed(seen.findings().get(subject.key())))) {
             return new State.Unknown();
         }
         if (target.stream() != null && !seen.sample().has(target)) {
             return new State.Ended(AlertEntity.Resolution.DELETED);
+        }
+        if (metric != null && isOutOfService(target, seen.sample())) {
+            return new State.Ended(AlertEntity.Resolution.RECOVERED);
         }
         return metric == null
                 ? ofFinding(subject, seen.findings().get(subject.key()))
@@ -134,12 +140,27 @@ record Condition(
                 && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
     }
 
+    private static boolean isOutOfService(Target target, SampleIndex sample) {
+        return sample.stream(target.stream()).filter(StreamSample::isSuperseded).isPresent()
+                || (target.type() == Target.Type.CONSUMER
+                        && sample.consumer(target.stream(), target.name())
+                                .filter(ConsumerSample::isStandby)
+                                .isPresent());
+    }
+
+    private static boolean isConfirmed(Review.Entry entry) {
+        return entry != null && entry.confirmed();
+    }
+
     private State ofFinding(Subject subject, Review.Entry entry) {
         if (entry == null) {
             return new State.Ended(AlertEntity.Resolution.RECOVERED);
         }
         if (findings.isEmpty() && entry.finding().severity() == Finding.Severity.INFO) {
-            return new State.Ended(AlertEntity.Resolution.RULE_CHANGED);
+            return new State.Ended(
+                    entry.finding().kind().startsAsAdvice()
+                            ? AlertEntity.Resolution.RECOVERED
+                            : AlertEntity.Resolution.RULE_CHANGED);
         }
         if (entry.dismissal() != null) {
             return new State.Ended(AlertEntity.Resolution.DISMISSED);

@@ -25,6 +25,7 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.reconcile.Holds;
+import io.penstock.controlplane.streams.stream.StreamRecords;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountLimits;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -57,6 +58,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -76,6 +78,7 @@ public class AccountResource {
     private final AccountUse use;
     private final Commands commands;
     private final BrokerUsage usage;
+    private final StreamRecords records;
     private final Paging paging;
     private final Bodies bodies;
     private final Holds holds;
@@ -95,6 +98,7 @@ public class AccountResource {
             AccountUse use,
             Commands commands,
             BrokerUsage usage,
+            StreamRecords records,
             Paging paging,
             Bodies bodies,
             Holds holds,
@@ -112,6 +116,7 @@ public class AccountResource {
         this.use = use;
         this.commands = commands;
         this.usage = usage;
+        this.records = records;
         this.paging = paging;
         this.bodies = bodies;
         this.holds = holds;
@@ -374,7 +379,8 @@ public class AccountResource {
     @Endpoint(id = "getAccount", summary = "Read an account")
     public RestResponse<Account> get(@PathParam("account") String id) {
         Account account = caller.onResource(id, scope -> Account.of(load(scope, id), views));
-        return Etags.ok(account.with(usage.of(id).orElse(null)));
+        Predicate<String> hidden = caller.onResource(id, _ -> records.hiddenIn(id));
+        return Etags.ok(account.with(usage.of(id, hidden).orElse(null)));
     }
 
     @PATCH

@@ -42,7 +42,7 @@ import javax.crypto.spec.SecretKeySpec;
 @ApplicationScoped
 class NatsSnapshotStorage implements SnapshotStorage {
     private static final int CHUNK_BYTES = 512 << 10;
-    private static final int MAX_BYTES_REQUIRED = 10113;
+    static final int MAX_BYTES_REQUIRED = 10113;
 
     /** The connection's credential ends after ten minutes. */
     private static final Duration LONGEST_LOAD = Duration.ofMinutes(9);

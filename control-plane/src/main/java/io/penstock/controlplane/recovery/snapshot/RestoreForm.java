@@ -15,7 +15,7 @@ final class RestoreForm {
     /** In the metadata of a restored stream: the snapshot's id. */
     static final String ORIGIN_KEY = "penstock.restored_from";
 
-    /** What would take messages in, send them out or remove them. */
+    /** What would take messages in, send them out, remove them or reserve storage. */
     private static final List<String> ACTIVE = List.of(
             "subjects",
             "subject_transform",
@@ -24,7 +24,8 @@ final class RestoreForm {
             "mirror_direct",
             "sources",
             "allow_msg_schedules",
-            "max_age");
+            "max_age",
+            "max_bytes");
 
     private RestoreForm() {}
 
@@ -34,6 +35,15 @@ final class RestoreForm {
         }
         if (StreamKind.storesSnapshot(name)) {
             throw invalid(field, "reserved", "this is the name of a stream that stores a snapshot");
+        }
+    }
+
+    /** A smaller limit would drop restored messages. */
+    static void requireRoom(Long maxBytes, long streamBytes) {
+        long least = Math.max(1, streamBytes);
+        if (maxBytes != null && maxBytes != -1 && maxBytes < least) {
+            throw invalid(
+                    "max_bytes", "range", "at least " + least + " bytes, to hold the snapshot, or -1 for no limit");
         }
     }
 
@@ -69,6 +79,9 @@ final class RestoreForm {
                 throw invalid("subjects", "pattern", "subjects such as orders.copy.>");
             }
             form.subjects().forEach(config.putArray("subjects")::add);
+        }
+        if (form.maxBytes() != null) {
+            config.put("max_bytes", form.maxBytes());
         }
         ObjectNode metadata = config.withObjectProperty("metadata").put(ORIGIN_KEY, snapshot);
         metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));

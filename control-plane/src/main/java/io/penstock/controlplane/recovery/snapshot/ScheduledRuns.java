@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -133,7 +134,10 @@ class ScheduledRuns implements DueHandler {
         snapshots.requireSmallEnough(stream);
         // What a broken attempt stored counts as used, but the next attempt replaces it.
         if (job.storedBytes == 0) {
-            SnapshotRoom.require(jetStream.call(job.accountId, "INFO", null), stream.info());
+            SnapshotRoom.require(
+                    Reservations.addTo(
+                            jetStream.call(job.accountId, "INFO", null), jetStream.streamsAsKnown(job.accountId, null)),
+                    stream.info());
         }
         return snapshots.regionOf(stream);
     }

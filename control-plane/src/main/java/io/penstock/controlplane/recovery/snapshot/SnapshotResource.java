@@ -143,9 +143,14 @@ public class SnapshotResource {
             @Size(min = 1, max = 256, message = "1 to 256 subjects")
             List<String> subjects,
 
-            @Doc("Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. "
+            @Doc("Keeps subjects, subject transform, republish, mirror, sources, schedules, `max_age` and `max_bytes`. "
                     + "Left out, the stream has none of them.")
-            Boolean keepSettings) {}
+            Boolean keepSettings,
+
+            @Doc(
+                    "The new stream's byte limit, which is reserved from the account's storage. At least the snapshot's "
+                            + "`stream_bytes`, or -1 for none. Left out: none, unless the settings are kept or the account requires one.")
+            Long maxBytes) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)

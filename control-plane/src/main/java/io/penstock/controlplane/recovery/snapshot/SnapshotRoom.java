@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
@@ -19,7 +20,7 @@ final class SnapshotRoom {
         long bytes = stream.bytes();
         long needed = (bytes + bytes / 8) * (tiered ? 1 : replicas);
         long limit = use.at("/limits/max_storage").asLong(-1);
-        long free = Math.max(0, limit - use.path("storage").asLong());
+        long free = Math.max(0, limit - use.path("storage").asLong() - Reservations.unused(use, "storage"));
         if (limit >= 0 && needed > free) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,

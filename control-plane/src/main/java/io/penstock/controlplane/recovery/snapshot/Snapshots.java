@@ -144,7 +144,9 @@ class Snapshots {
 
     /** Has the broker check name, subjects and limits now, so that most refusals answer the request. Call outside a transaction. */
     ObjectNode checkedConfig(SnapshotEntity row, SnapshotRestoreRequest form) {
-        ObjectNode config = RestoreForm.config(row.id, SnapshotEntity.parse(row.config), form);
+        RestoreForm.requireRoom(form.maxBytes(), row.streamBytes);
+        ObjectNode taken = SnapshotEntity.parse(row.config);
+        ObjectNode config = RestoreForm.config(row.id, taken, form);
         if (JetStream.ifThere(() -> jetStream.streamAsKnown(row.accountId, form.name()))
                 .isPresent()) {
             throw ProblemException.of(
@@ -154,10 +156,26 @@ class Snapshots {
                                     + " delete it for good first, or restore this snapshot beside it as a plain stream."
                             : "The name is taken, perhaps by a deleted stream that can still be restored. Choose another one.");
         }
+        try {
+            check(row, config);
+        } catch (ProblemException refused) {
+            boolean required = Integer.valueOf(NatsSnapshotStorage.MAX_BYTES_REQUIRED)
+                    .equals(refused.params().get("err_code"));
+            if (!required || config.has("max_bytes")) {
+                throw refused;
+            }
+            check(row, config.put("max_bytes", taken.path("max_bytes").asLong()));
+        }
+        return config;
+    }
+
+    private void check(SnapshotEntity row, ObjectNode config) {
         // Only a restore may make a stream that is sealed from the start.
         var _ = (row.region == null ? jetStream : jetStream.in(row.region))
-                .check(row.accountId, "CREATE." + form.name(), config.deepCopy().without("sealed"));
-        return config;
+                .check(
+                        row.accountId,
+                        "CREATE." + config.path("name").asText(),
+                        config.deepCopy().without("sealed"));
     }
 
     Outcome<StreamSnapshot> restore(Scope scope, SnapshotEntity row, ObjectNode config) {

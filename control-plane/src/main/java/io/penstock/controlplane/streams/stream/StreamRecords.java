@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,6 +40,15 @@ public class StreamRecords {
             StreamRecord record = known.get(info.name());
             return record != null && record.deleted(info);
         };
+    }
+
+    /** Tells the names that the broker counts and lists leave out: deleted streams and the stores of snapshots. */
+    public Predicate<String> hiddenIn(String account) {
+        Set<String> deleted = Set.copyOf(sql.list(
+                "select name from stream_record where account_id = ?1 and deleted_at is not null",
+                row -> row.getString(1),
+                account));
+        return name -> deleted.contains(name) || StreamKind.storesSnapshot(name);
     }
 
     Optional<StreamRecord> find(String account, String name) {

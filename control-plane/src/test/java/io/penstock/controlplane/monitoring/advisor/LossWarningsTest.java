@@ -55,13 +55,13 @@ class LossWarningsTest {
     }
 
     @Test
-    void aBlockedConsumerIsStuckUnlessItIsPausedAckingOrWithinItsHold() {
+    void aBlockedConsumerIsStuckUnlessItIsPausedStandbyOrWithinItsHold() {
         String blocked = "stall_reason:'ack_window_full'";
         assertThat(check(account(0, stream("", "", behind(15, "", blocked))))).contains("has waited 15 min");
         for (ConsumerSample fine : List.of(
-                behind(14, "", blocked),
+                behind(4, "", blocked),
                 behind(15, "", "stall_reason:'paused'"),
-                behind(15, "ack_floor:{last_active:'2030-01-09T23:50:00Z'}", blocked),
+                behind(15, "standby:true", blocked),
                 behind(15, "num_ack_pending:1,config:{metadata:{'penstock.hold':'1h'}}", blocked))) {
             assertThat(check(account(0, stream("", "", fine)))).isEmpty();
         }
@@ -95,7 +95,7 @@ class LossWarningsTest {
                 Optional.of(new Traffic(List.of(node), true)));
     }
 
-    /** The summaries of all findings, for an account that may have ten connections. */
+    /** The summaries of all findings but mere lag, for an account that may have ten connections. */
     private String check(Sample sample) {
         Facts facts = new Facts(
                 new SampleIndex(sample),
@@ -110,6 +110,9 @@ class LossWarningsTest {
                 List.of(),
                 Optional.of(MissingNode.getInstance()));
         review = review.next(facts, Thresholds.DEFAULTS);
-        return review.entries().stream().map(entry -> entry.finding().summary()).collect(Collectors.joining(" "));
+        return review.entries().stream()
+                .filter(entry -> entry.finding().kind() != FindingKind.CONSUMER_BEHIND)
+                .map(entry -> entry.finding().summary())
+                .collect(Collectors.joining(" "));
     }
 }

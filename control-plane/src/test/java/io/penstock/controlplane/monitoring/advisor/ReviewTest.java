@@ -161,8 +161,8 @@ class ReviewTest {
                                 MissingNode.getInstance(),
                                 List.of(),
                                 false)))) {
-            assertThat(check(blind)).containsExactly(REDELIVERY_STORM);
-            assertThat(review.entries().getFirst().confirmed()).isFalse();
+            assertThat(check(blind)).endsWith(REDELIVERY_STORM);
+            assertThat(review.entries().getLast().confirmed()).isFalse();
         }
         assertThat(check(account(300))).isEmpty();
     }
@@ -230,7 +230,7 @@ class ReviewTest {
     void theProposedByteLimitRemovesNothingAndDoesNotFollowEachMessage() {
         assertThat(check(account(0, stream("config:{max_bytes:-1},state:{bytes:300000000}", ""))))
                 .containsExactly(NO_BYTE_LIMIT);
-        assertThat(fix()).isEqualTo("{\"max_bytes\":1000000000}");
+        assertThat(fix()).isEqualTo("{\"max_bytes\":1073741824}");
         String etag = finding().etag();
         check(account(1, stream("config:{max_bytes:-1},state:{bytes:310000000}", "")));
         assertThat(finding().etag()).isEqualTo(etag);
@@ -241,7 +241,7 @@ class ReviewTest {
     @Test
     void aByteLimitMakesAQueueRefuseJobsInsteadOfDroppingThem() {
         check(account(0, stream("config:{max_bytes:-1,retention:'workqueue'}", "")));
-        assertThat(fix()).isEqualTo("{\"max_bytes\":50000000,\"discard\":\"new\"}");
+        assertThat(fix()).isEqualTo("{\"max_bytes\":52428800,\"discard\":\"new\"}");
         check(account(1, stream("config:{max_bytes:-1,retention:'interest'}", "")));
         assertThat(fix()).contains("\"discard\":\"new\"");
     }
@@ -262,14 +262,14 @@ class ReviewTest {
 
     @Test
     void anOfflineReplicaLeavesNoneToSpareAndEndsADismissal() {
-        assertThat(check(account(0, stream("cluster:{replicas:[{current:false},{current:true}]}", ""))))
+        assertThat(check(account(0, stream("cluster:{leader:'a',replicas:[{current:false},{current:true}]}", ""))))
                 .isEmpty();
         assertThat(check(account(1, stream("config:{num_replicas:2}", "")))).containsExactly(NO_REPLICA_TO_SPARE);
         assertThat(fix()).isEqualTo("{\"num_replicas\":3}");
         review = review.dismissing(review.entries().getFirst(), new Review.Dismissal(START, "ada", ""));
         check(account(2, stream("config:{num_replicas:2}", "")));
         assertThat(review.entries().getFirst().dismissal()).isNotNull();
-        assertThat(check(account(3, stream("cluster:{replicas:[{offline:true},{current:true}]}", ""))))
+        assertThat(check(account(3, stream("cluster:{leader:'a',replicas:[{offline:true},{current:true}]}", ""))))
                 .containsExactly(NO_REPLICA_TO_SPARE);
         assertThat(review.entries().getFirst().dismissal()).isNull();
         assertThat(finding().fixes()).isEmpty();
@@ -477,9 +477,9 @@ class ReviewTest {
     }
 
     @Test
-    void aLimitKeepsItsKindOfUnit() {
+    void sizesAreBinary() {
         assertThat(LongStream.of(10L << 30, 50_000_000, 0).mapToObj(Figures::bytes))
-                .containsExactly("10 GiB", "50 MB", "0 B");
+                .containsExactly("10 GiB", "47.68 MiB", "0 B");
     }
 
     @Test

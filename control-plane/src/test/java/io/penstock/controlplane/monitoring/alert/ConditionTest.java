@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.monitoring.advisor.Finding;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
+import io.penstock.controlplane.monitoring.advisor.Review;
 import io.penstock.controlplane.monitoring.advisor.SampleIndex;
 import io.penstock.controlplane.monitoring.advisor.Target;
 import io.penstock.controlplane.testing.SampleOf;
@@ -22,13 +26,48 @@ class ConditionTest {
     private static final Target CONSUMER = Target.ofConsumer("S", "C");
 
     @Test
+    void aStreamWithoutALeaderFiresThoughItsStateIsUnknown() {
+        var lost = new StreamSample(
+                new StreamInfo(SampleOf.json("config:{name:'S'}")), SampleOf.json(""), List.of(), false);
+        var finding = new Finding(
+                FindingKind.STREAM_UNAVAILABLE,
+                Finding.Severity.CRITICAL,
+                Target.ofStream("S"),
+                "",
+                "",
+                List.of(),
+                "",
+                List.of(),
+                "");
+        var seen = Condition.Seen.of(
+                new SampleIndex(SampleOf.account(0, lost)),
+                List.of(new Review.Entry(finding, SampleOf.START, true, null)),
+                0);
+        var any = new Condition(List.of(), null, null, null, false, null, null, "0s");
+        assertThat(any.candidates(seen).map(one -> any.state(one, seen)))
+                .singleElement()
+                .isInstanceOf(Condition.State.Holds.class);
+    }
+
+    @Test
+    void aStandbyCopyCrossesNoThreshold() {
+        var mirror = SampleOf.stream("", "", SampleOf.consumer("standby:true,num_ack_pending:9", ""));
+        var seen = Condition.Seen.of(new SampleIndex(SampleOf.account(0, mirror)), List.of(), 0);
+        var rule = new Condition(List.of(), Metric.CONSUMER_ACK_PENDING, null, null, false, 1L, null, "0s");
+        assertThat(rule.candidates(seen).map(one -> rule.state(one, seen)))
+                .singleElement()
+                .isInstanceOf(Condition.State.Ended.class);
+    }
+
+    @Test
     void aShareHoldsAboveItsEdgeAndNeverWithoutALimit() {
         Condition full = new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, null, 80, "0s");
         assertThat(state(full, STREAM, account(0, stream("state:{bytes:800000}", ""))))
                 .isEqualTo(RECOVERED);
         assertThat(state(full, STREAM, account(0, stream("state:{bytes:900000}", "")))
                         .toString())
-                .contains("The size is above 80 % of the limit", "The size of stream S is 900 KB, 90 % of the limit.");
+                .contains(
+                        "The size is above 80 % of the limit", "The size of stream S is 878.9 KiB, 90 % of the limit.");
         assertThat(state(full, STREAM, account(0, stream("config:{max_bytes:-1}", ""))))
                 .isEqualTo(RECOVERED);
     }
@@ -86,7 +125,7 @@ class ConditionTest {
         assertThat(warning(
                         new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"),
                         sample))
-                .endsWith("the limit of 1 MB.");
+                .endsWith("the limit of 976.56 KiB.");
         assertThat(warning(
                         new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"),
                         sample))

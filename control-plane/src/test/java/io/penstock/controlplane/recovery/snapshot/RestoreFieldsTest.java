@@ -26,7 +26,7 @@ class RestoreFieldsTest {
 
     private static String outcome(ObjectNode taken, String field, String name, boolean keepSettings) {
         ObjectNode config = RestoreForm.config(
-                "snapshot", taken, new SnapshotResource.SnapshotRestoreRequest(name, null, keepSettings));
+                "snapshot", taken, new SnapshotResource.SnapshotRestoreRequest(name, null, keepSettings, null));
         config.withObjectProperty("metadata").remove(RestoreForm.ORIGIN_KEY);
         return taken.get(field).equals(config.get(field)) ? "kept" : "-";
     }

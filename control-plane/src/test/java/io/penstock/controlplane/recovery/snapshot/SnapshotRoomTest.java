@@ -21,5 +21,7 @@ class SnapshotRoomTest {
 
         assertThatThrownBy(() -> require("{'storage': 240, 'limits': {'max_storage': 509}}"))
                 .hasMessageContainingAll("270", "269");
+        assertThatThrownBy(() -> require("{'storage': 240, 'reserved_storage': 300, 'limits': {'max_storage': 510}}"))
+                .hasMessageContainingAll("270", "210");
     }
 }

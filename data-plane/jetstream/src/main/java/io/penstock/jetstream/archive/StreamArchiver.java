@@ -76,7 +76,9 @@ final class StreamArchiver {
             planning.failed(e);
         }
         boolean uploadsFailing = planning.failing() || epoch.failing() || uploads.failing();
-        stream.archive().noteUploadsFailing(uploadsFailing || !context.archive().objects().isStarted());
+        stream.archive()
+                .noteUploadsFailing(
+                        uploadsFailing || !context.archive().objects().isStarted());
         boolean failing = uploadsFailing || rewrites.failing() || sweeps.failing();
         context.jobs().report(stream, new ArchiveJobs.Health(failing, rewrites.eraseSeconds(), reported));
         wake();

@@ -1,0 +1,134 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import static io.penstock.controlplane.testing.SampleOf.START;
+import static io.penstock.controlplane.testing.SampleOf.account;
+import static io.penstock.controlplane.testing.SampleOf.consumer;
+import static io.penstock.controlplane.testing.SampleOf.stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.connectorapi.ConnectorState;
+import io.penstock.controlplane.activity.sample.ConsumerSample;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.Reservations;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
+import io.penstock.controlplane.testing.SampleOf;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What lists mark as trouble is a finding too. */
+class ProblemsTest {
+    private static final String IDLE = "stall_reason:'nobody_pulling'";
+
+    private Review review = Review.NONE;
+    private List<ConnectorRows.Health> connectors = List.of();
+
+    @Test
+    void anUnattendedConsumerIsAdviceAndThenStuck() {
+        assertThat(check(account(0, stream("", "", behind(0, "", IDLE))))).isEmpty();
+        assertThat(check(account(120, stream("", "", behind(2, "", IDLE))))).containsExactly("info consumer_behind C");
+        assertThat(check(account(300, stream("", "", behind(5, "", IDLE)))))
+                .containsExactly("critical consumer_stuck C");
+        String acking = "ack_floor:{last_active:'2030-01-10T00:05:30Z'}";
+        assertThat(check(account(360, stream("", "", behind(5, acking, IDLE)))))
+                .containsExactly("warning consumer_behind C");
+        assertThat(check(account(420, stream("", "", behind(0, "", ""))))).isEmpty();
+        assertThat(check(account(480, stream("", "", behind(0, "", IDLE))))).isEmpty();
+    }
+
+    @Test
+    void eachProblemOfAStreamIsFound() {
+        Map.of(
+                        "cluster:{replicas:[{offline:true}]}", "critical stream_unavailable S",
+                        "config:{discard:'new',max_msgs:10}", "critical stream_full S",
+                        "config:{discard:'new',max_msgs:12}", "warning stream_full S",
+                        "conflicts:[{kind:'name'}]", "critical stream_conflict S")
+                .forEach((info, found) ->
+                        assertThat(check(account(0, stream(info, "")))).contains(found));
+    }
+
+    @Test
+    void aLaggingReplicaAndFailingCopiesAreFoundOnceTheyLast() {
+        var stream = stream("failover:{error:'no room'},cluster:{leader:'a',replicas:[{},{current:true}]}", "");
+        assertThat(check(account(0, stream))).isEmpty();
+        assertThat(check(account(900, stream)))
+                .containsExactly("warning no_replica_to_spare S", "warning origin_stalled S");
+    }
+
+    @Test
+    void aConnectorsBacklogNamesTheConnectorAndNoWorker() {
+        connectors = List.of(new ConnectorRows.Health("conn_1", "hook", ConnectorState.PAUSED, null, null));
+        String hour = "config:{max_age:3600000000000}";
+        String name = "name:'connector-conn_1'";
+        assertThat(check(account(0, stream(hour, "", behind(10, name, IDLE)))))
+                .containsExactly("info consumer_behind hook");
+        assertThat(check(account(600, stream(hour, "expired_unread:1", behind(20, name, IDLE)))))
+                .hasSize(3);
+        assertThat(review.entries())
+                .allSatisfy(
+                        entry -> assertThat(entry.toString()).contains("hook").doesNotContain("worker"));
+    }
+
+    @Test
+    void standbyCopiesAndSupersededStreamsAreNoProblem() {
+        ConsumerSample copy = behind(60, "standby:true,num_pending:9,config:{metadata:null}", IDLE);
+        for (String info :
+                List.of("failover:{},config:{max_age:1000}", "superseded_by:{},config:{discard:'new',max_msgs:10}")) {
+            check(account(0, stream(info, "", copy)));
+            assertThat(check(account(900, stream(info, "expired_unread:5", copy))))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void reservationsFillAnAccountAndMatterToStreamsWithoutOne() {
+        var reserving = stream("config:{max_bytes:2000}", "");
+        var unbounded = stream("config:{name:'KV_b',max_bytes:-1}", "");
+        assertThat(check(using("storage:6000,limits:{max_storage:10001}", reserving, unbounded)))
+                .isEmpty();
+        assertThat(check(using("storage:6000,limits:{max_storage:10000}", reserving, unbounded)))
+                .containsExactly("warning storage_full account");
+        assertThat(review.entries().getFirst().finding().summary()).startsWith("1000 B of");
+        assertThat(check(using(
+                        "tiers:{R3:{storage:1000,streams:1,limits:{max_storage:2000,max_streams:1}}}", reserving)))
+                .containsExactly("critical streams_full account", "info storage_full account");
+    }
+
+    private static Sample using(String usage, StreamSample... streams) {
+        var reserved = Reservations.addTo(
+                SampleOf.json(usage), Stream.of(streams).map(StreamSample::info).toList());
+        return new Sample("acct", START, List.of(streams), true, streams.length, reserved, Optional.empty());
+    }
+
+    private static ConsumerSample behind(long minutes, String info, String status) {
+        ConsumerSample consumer = consumer(info, status);
+        return new ConsumerSample(consumer.info(), consumer.status(), Optional.of(Duration.ofMinutes(minutes)));
+    }
+
+    private List<String> check(Sample sample) {
+        Facts facts = new Facts(
+                new SampleIndex(sample),
+                false,
+                3,
+                10,
+                List.of(),
+                Optional.of(Set.of()),
+                Optional.of(List.of()),
+                connectors,
+                new DeadLetterCounts.Counted(Set.of(), List.of(), true),
+                List.of(),
+                Optional.of(MissingNode.getInstance()));
+        review = review.next(facts, Thresholds.DEFAULTS);
+        return review.entries().stream()
+                .map(Review.Entry::finding)
+                .map(one -> one.severity().code() + " " + one.kind().code() + " "
+                        + one.target().name())
+                .toList();
+    }
+}
