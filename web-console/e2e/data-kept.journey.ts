@@ -60,7 +60,7 @@ test('a shorter history of a bucket asks first', async ({ page, api, state, url 
   const made = makeKv('flags', { history: 5 }, { a: '1', b: '2', c: '3' }, state.now());
   state.access.kv.set('flags', made);
   await page.goto(`${url}${A}/kv/flags/edit`);
-  await page.getByLabel('Values of each key').fill('1');
+  await page.getByLabel('History per key').fill('1');
   await page.getByRole('button', { name: 'Save changes' }).click();
   const dialog = page.getByRole('dialog', { name: /Save and remove data/ });
   await expect(dialog.getByRole('row', { name: /Stored values removed/ })).toContainText('removed3');

@@ -11,7 +11,7 @@ test('a stream is created from input as people type it', async ({ page, state, u
   await page.getByLabel('Subjects').fill('jobs.#,');
   await page.getByRole('button', { name: 'Use jobs.>' }).click();
   await page.getByLabel('Size', { exact: true }).pressSequentially('10 GB');
-  await expect(page.getByText('Read as 10 GB (10,000,000,000 bytes)')).toBeVisible();
+  await expect(page.getByText('Read as 9.31 GiB (10,000,000,000 bytes)')).toBeVisible();
   await page.getByLabel('Oldest', { exact: true }).fill('0,5');
   await expect(page.getByText('Read as 12 hours')).toBeVisible();
 
@@ -68,10 +68,10 @@ test('settings take a decimal comma and a percent sign', async ({ page, state, u
   await page.goto(`${url}${A}/settings`);
   await page.getByRole('button', { name: 'Change limits' }).click();
   const dialog = page.getByRole('dialog');
-  await expect(dialog.getByLabel('Largest message', { exact: true })).toHaveValue('1 MiB');
-  await dialog.getByLabel('Storage in memory', { exact: true }).fill('1,5');
+  await expect(dialog.getByLabel('Maximum message size', { exact: true })).toHaveValue('1');
+  await dialog.getByLabel('Memory storage', { exact: true }).fill('1,5');
   await dialog.getByRole('button', { name: 'Change limits' }).click();
-  await expect(page.getByRole('row', { name: /Storage in memory/ })).toContainText('1.5 GB');
+  await expect(page.getByRole('row', { name: /Memory storage/ })).toContainText('1.5 GB');
   await expect(dialog).toBeHidden();
 
   await page.getByRole('button', { name: 'Add mapping' }).click();

@@ -20,6 +20,8 @@ import (
 
 const snapshotPoll = time.Second
 
+var restoredSize = kind.Attr{Name: "max_bytes", Type: kind.Size}
+
 // job is an action that starts work on a snapshot and waits for its end.
 type job struct {
 	invocation
@@ -70,8 +72,9 @@ func restoreSnapshot() action.Action {
 			"newest_of": text(false, "Name of a stream, whose newest snapshot that is ready is restored."),
 			"name":      ruled(true, "Name of the new stream. A bucket comes back under its own `stream_name`.", kind.Attr{Name: "name", Check: check.StreamName}),
 			"subjects":  schema.ListAttribute{Optional: true, ElementType: types.StringType, MarkdownDescription: "Its subjects for new messages."},
+			"max_bytes": ruled(false, "Its byte limit, such as `2GiB`, which must hold the snapshot. Default: none, or the former one with `keep_settings`.", restoredSize),
 			"keep_settings": schema.BoolAttribute{Optional: true,
-				MarkdownDescription: "Keep subjects, mirror, sources, republishing, schedules and `max_age`; default `false`."},
+				MarkdownDescription: "Keep subjects, mirror, sources, republishing, schedules, `max_age` and `max_bytes`; default `false`."},
 		},
 		fault: func(config kind.Values) string {
 			if (config["snapshot"] == nil) == (config["newest_of"] == nil) {
@@ -100,7 +103,7 @@ func takeSnapshot(ctx context.Context, client *api.Client, path string, config k
 }
 
 func restoreFromSnapshot(ctx context.Context, client *api.Client, path string, config kind.Values) (string, error) {
-	body, err := fields(config, kind.Attr{Name: "name"}, kind.Attr{Name: "subjects", Type: kind.List}, kind.Attr{Name: "keep_settings", Type: kind.Bool})
+	body, err := fields(config, kind.Attr{Name: "name"}, kind.Attr{Name: "subjects", Type: kind.List}, kind.Attr{Name: "keep_settings", Type: kind.Bool}, restoredSize)
 	if err != nil {
 		return "", err
 	}

@@ -182,14 +182,14 @@ test('each finding is shown with its evidence, fixed by its button and gone', as
   await fix('for ever', 'endless', /max_deliver: unlimited → 5/, 'Keep dead letters');
   await fix('without a trace', 'forgetful', /After 3 attempts/, 'Keep dead letters after 3 attempts');
   await fix('abandoned', 'gone', /Messages held7/, 'Delete the consumer');
-  await expect(card('no byte limit', 'BOUNDLESS')).toContainText('max_bytes: unlimited → 50 MB');
+  await expect(card('no byte limit', 'BOUNDLESS')).toContainText('max_bytes: unlimited → 50 MiB');
   await card('no byte limit', 'BOUNDLESS').getByRole('button', { name: 'Other size' }).click();
-  await page.getByRole('textbox', { name: 'Size of BOUNDLESS' }).fill('20 MB');
+  await page.getByRole('textbox', { name: 'Size of BOUNDLESS' }).fill('20 MiB');
   await page.getByRole('button', { name: 'Set limit' }).click();
-  await expect(page.getByText('Done for BOUNDLESS: Limit it to 20 MB.')).toBeVisible();
+  await expect(page.getByText('Done for BOUNDLESS: Limit it to 20 MiB.')).toBeVisible();
   await fix('only in memory', 'CACHED', /Replicas3/, 'Keep a copy on disk');
   await fix('one replica', 'ALONE', /num_replicas: 1 → 3/, 'Keep 3 replicas');
-  await fix('to spare', 'PAIR', /2 of 2 replicas are up/, 'Keep 3 replicas');
+  await fix('stops writes', 'PAIR', /2 of 2 replicas are up/, 'Keep 3 replicas');
   await fix('reconnecting', 'kiosk', /reconnected 3 times/, 'count again');
   await fix('not in use', 'spare', /has never connected/, 'Revoke the credential');
   await who.call('PATCH', account('/advisor/settings'), { unused_after: null });

@@ -59,7 +59,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
     await expect(row).toHaveCount(1);
 
     node('isolate', second);
-    await expect(row).toContainText('lost', { timeout: 120_000 });
+    await expect(row).toContainText('no quorum', { timeout: 120_000 });
     await owner.goto('/cluster');
     await expect(page.getByText(/streams cannot be written/)).toBeVisible();
     await expect(page.getByRole('listitem').filter({ hasText: second })).toContainText('offline');

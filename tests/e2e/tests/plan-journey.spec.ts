@@ -30,7 +30,7 @@ test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes t
   await test.step('the upgrade shows the new limits', async () => {
     await page.getByRole('button', { name: 'Change to Pro' }).click();
     await expect(dialog.getByRole('row', { name: /10 GiB 514 GiB/ })).toBeVisible();
-    await expect(dialog.getByRole('row', { name: /Largest message 1 MiB 8 MiB/ })).toBeVisible();
+    await expect(dialog.getByRole('row', { name: /Maximum message size 1 MiB 8 MiB/ })).toBeVisible();
     await dialog.getByRole('button', { name: 'Change plan' }).click();
     await expect(page.getByText('You are on Pro now.')).toBeVisible();
   });

@@ -94,7 +94,7 @@ const PAGES: readonly Shot[] = [
   { name: 'staff', path: '/staff', before: asStaff },
   { name: 'staff-no-match', path: '/staff/tenants?q=zzz', before: asStaff },
   { name: 'staff-tenant', path: TENANT, before: asStaff },
-  { name: 'staff-override', path: TENANT, before: asStaff, act: opens('Override Storage on file') },
+  { name: 'staff-override', path: TENANT, before: asStaff, act: opens('Override File storage') },
   { name: 'staff-balancer', path: '/staff/balancer', before: asStaff },
   { name: 'staff-capacity', path: '/staff/capacity', before: asStaff },
   { name: 'staff-reconciliation', path: '/staff/reconciliation', before: asStaff },

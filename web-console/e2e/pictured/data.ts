@@ -154,7 +154,7 @@ export const DATA: readonly Shot[] = [
   { name: 'consumer-missing', path: `${A}/streams/ORDERS/consumers/nobody` },
   { name: 'consumer-reset', path: `${A}/streams/ORDERS/consumers/billing-worker`, act: (page) => fromMenu(page, 'Move position') },
   { name: 'consumer-delete', path: `${A}/streams/ORDERS/consumers/billing-worker`, act: (page) => fromMenu(page, 'Delete consumer') },
-  { name: 'kv-edit', path: `${A}/kv/settings/edit`, act: (page) => page.getByLabel('Values of each key').fill('20') },
+  { name: 'kv-edit', path: `${A}/kv/settings/edit`, act: (page) => page.getByLabel('History per key').fill('20') },
   { name: 'kv-bucket-empty', path: `${A}/kv/fresh`, before: (api) => api.state.access.kv.set('fresh', makeKv('fresh', {}, {}, Date.now())) },
   { name: 'kv-bucket-keys', path: `${A}/kv/settings` },
   { name: 'kv-missing', path: `${A}/kv/nothing` },

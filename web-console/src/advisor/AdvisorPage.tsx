@@ -29,7 +29,7 @@ export function AdvisorPage() {
         title="Advisor"
         facts={
           <>
-            <span>What puts this account’s messages at risk, and how to fix it.</span>
+            <span>This account’s problems and risks. The overview and alert rules follow this list.</span>
             {status?.checked_at ? (
               <span>
                 Checked <Ago time={status.checked_at} />
@@ -101,7 +101,8 @@ function NoFindings({ account, status }: { account: string; status: AdvisorStatu
   return (
     <Empty title="No findings" drawing={false}>
       <p className="ink2">
-        The advisor keeps checking streams, consumers, edge sites and credentials. To hear of a finding,{' '}
+        The advisor keeps checking streams, consumers, connectors, limits, edge sites and credentials. To hear of a
+        finding,{' '}
         <Link to="/accounts/$account/alerts" params={{ account }} search={{ tab: 'rules' }}>
           add an alert rule
         </Link>

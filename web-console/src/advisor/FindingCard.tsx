@@ -88,7 +88,14 @@ function NoFix({ account, finding: { kind, target } }: { account: string; findin
       </Link>
     );
   }
-  if (kind !== 'dead_letters_waiting') return <p className="small ink2">The advisor has no fix for this.</p>;
+  if (/^(storage|memory|archive|streams|consumers|connections)_full$/.test(kind)) {
+    return (
+      <Link to="/accounts/$account/settings" params={{ account }}>
+        Review the limits
+      </Link>
+    );
+  }
+  if (kind !== 'dead_letters_waiting') return <p className="small ink2">This has no automatic fix.</p>;
   const search = target.type === 'consumer' ? { stream: target.stream ?? '', consumer: target.name } : {};
   return (
     <Link to="/accounts/$account/dead-letters" params={{ account }} search={search}>
@@ -140,7 +147,12 @@ function FixButton({ fix, first, busy, onClick, onResize }: FixProps) {
 function Dismissal({ finding }: { finding: Finding }) {
   const { account } = useHere();
   const { type, stream } = finding.target;
-  const byTarget = type === 'consumer' ? 'consumers:write' : stream ? 'streams:write' : 'credentials:write';
+  const byTarget =
+    type === 'consumer' || finding.kind === 'consumer_behind'
+      ? 'consumers:write'
+      : stream
+        ? 'streams:write'
+        : 'credentials:write';
   const no = useDenied(finding.kind === 'connector_stalled' ? 'connectors:write' : byTarget);
   const dismiss = useDismiss(account.id, finding.id);
   const restore = useRestore(account.id, finding.id);

@@ -11,7 +11,7 @@ import { type AdvisorSettings, useSaveSettings } from './api';
 const FIELDS = [
   {
     name: 'window',
-    label: 'Events count for',
+    label: 'Evaluation window',
     unit: 'minutes',
     help: 'Redeliveries, dropped and refused messages, reconnects.',
   },

@@ -10,13 +10,21 @@ import type { Metric, Rule, RuleBody } from './api';
 
 export const FINDINGS: Record<FindingKind, string> = {
   dropping_unread: 'Unread messages are dropped',
-  refused_publishes: 'Publishes are refused unheard',
-  no_replica_to_spare: 'No replica to spare',
+  refused_publishes: 'Refused publishes without a reply subject',
+  no_replica_to_spare: 'One failure from losing quorum',
   dead_letters_waiting: 'Waiting dead letters',
   dead_letters_refused: 'Dead letters cannot be stored',
   origin_stalled: 'Stalled mirror or source',
   connector_stalled: 'Stalled connector',
   retention_near: 'Retention about to reach a consumer',
+  stream_unavailable: 'Unavailable stream',
+  stream_full: 'Full or nearly full stream',
+  stream_conflict: 'Stream conflict between regions',
+  storage_full: 'File storage near its limit',
+  memory_full: 'Memory storage near its limit',
+  streams_full: 'Streams near their limit',
+  consumers_full: 'Consumers near their limit',
+  consumer_behind: 'Lagging consumer or connector',
   consumer_stuck: 'Stuck consumer',
   unrouted_messages: 'Messages that reached nobody',
   slow_consumers: 'Slow clients disconnected',
@@ -85,7 +93,7 @@ function thresholdText({ metric, threshold, threshold_percent: percent }: Rule):
   if (unit === 'count' || threshold === 0) return String(threshold);
   if (unit === 'seconds') return durationWords(threshold * 1000);
   const size = sizeField(threshold, 'MiB');
-  return /\p{L}/u.test(size.text) ? size.text : `${size.text} ${size.unit}`;
+  return `${size.text} ${size.unit}`;
 }
 
 export function toRuleForm(rule: Rule | null): RuleForm {

@@ -2,11 +2,12 @@ import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useLimits } from './api';
 import type { Ceiling, Limits, OrgLimit } from './billing-types';
-import { useTree } from '../api/queries';
+import { useAccount, useTree } from '../api/queries';
 import { usePrincipal } from '../api/resources';
 import { denied, useAllowedIn } from '../frame/permissions';
 import { dayText } from './model/calendar';
 import { exactLimitText, inPlanOrder, isOver, leftText, limitLabel, limitText, overrideText } from './model/limits';
+import { leftWords, roomOf, takenWords } from '../lib/capacity';
 import { share } from '../lib/format';
 import { ButtonLink } from '../ui/Button';
 import { LevelTube } from '../ui/LevelTube';
@@ -24,7 +25,7 @@ const COUNTED: Record<string, string> = {
 };
 
 function Amount({ limit, amount }: { limit: Ceiling; amount: number }) {
-  const text = limitText(limit.name, amount, limit.plan_allowed);
+  const text = limitText(limit.name, amount);
   return <Exact value={text} exact={exactLimitText(limit.name, amount)} />;
 }
 
@@ -39,11 +40,23 @@ function Override({ limit }: { limit: Ceiling }) {
   );
 }
 
+const MEDIA: Record<string, 'storage' | 'memory'> = { storage_bytes: 'storage', memory_bytes: 'memory' };
+
+/** Each account's usage takes a request, so a longer list goes without. */
+const MOST_WITH_USAGE = 10;
+
+function Usage({ account, medium }: { account: string; medium: 'storage' | 'memory' }) {
+  const { data } = useAccount(account);
+  const room = data && roomOf(data, medium);
+  return room ? <div className="tiny ink3">{`${takenWords(room)}, ${leftWords(room)}`}</div> : null;
+}
+
 /** The shares of the accounts in one pooled limit. */
 function Shares({ org, limit }: { org: string; limit: OrgLimit }) {
   const tree = useTree().data;
   const principal = usePrincipal().data;
   if (COUNTED[limit.name]) return <p className="ink2">{COUNTED[limit.name]}</p>;
+  const medium = limit.parts.length <= MOST_WITH_USAGE && MEDIA[limit.name];
   const unseen = limit.used - limit.parts.reduce((sum, part) => sum + Math.max(0, part.amount), 0);
   return (
     <ul className="shares" aria-label={`Shares of ${limitLabel(limit.name).toLowerCase()}`}>
@@ -54,6 +67,7 @@ function Shares({ org, limit }: { org: string; limit: OrgLimit }) {
             <span className="break">
               <span className="mono">{part.name}</span>{' '}
               {project ? <span className="ink3">in project {project.name}</span> : null}
+              {project && medium ? <Usage account={part.id} medium={medium} /> : null}
             </span>
             <span className="num">
               <Amount limit={limit} amount={part.amount} />
@@ -74,7 +88,7 @@ function Shares({ org, limit }: { org: string; limit: OrgLimit }) {
       {unseen > 0 ? (
         <li>
           <span className="ink2">Other accounts</span>
-          <span className="num">{limitText(limit.name, unseen, limit.plan_allowed)}</span>
+          <span className="num">{limitText(limit.name, unseen)}</span>
         </li>
       ) : null}
       {limit.parts.length === 0 && unseen <= 0 ? <li className="ink2">No account has a share.</li> : null}
@@ -96,8 +110,7 @@ function PoolRow({ org, limit, first }: { org: string; limit: OrgLimit; first: b
           </RowButton>
           <div className="only-phone tiny ink3">
             Plan {plan}
-            {override ? `, override ${override}` : ''}, handed out{' '}
-            {limitText(limit.name, limit.used, limit.plan_allowed)}
+            {override ? `, override ${override}` : ''}, allocated {limitText(limit.name, limit.used)}
           </div>
         </td>
         <td className="num from-desk">
@@ -135,7 +148,7 @@ function Tables({ org, data }: { org: string; data: Limits }) {
       <Section first title="Pool of the organisation" aside="storage counts every replica, the archive one copy">
         {pooled.some(isOver) ? (
           <p className="ink2 small finding">
-            More is handed out than the plan allows. Everything keeps working, but what is over cannot be raised.
+            More is allocated than the plan allows. Everything keeps working, but what is over cannot be raised.
           </p>
         ) : null}
         <table className="worded">
@@ -145,10 +158,10 @@ function Tables({ org, data }: { org: string; data: Limits }) {
               <th>Limit</th>
               <th className="num from-desk">Plan</th>
               <th className="num from-desk">+ Override</th>
-              <th className="num from-desk">− Handed out</th>
-              <th className="num">= Left</th>
+              <th className="num from-desk">− Allocated to accounts</th>
+              <th className="num">= Unallocated</th>
               <th className="from-desk" style={{ width: 140 }}>
-                <span className="vh">Share handed out</span>
+                <span className="vh">Share allocated</span>
               </th>
             </tr>
           </thead>
@@ -159,7 +172,7 @@ function Tables({ org, data }: { org: string; data: Limits }) {
           </tbody>
         </table>
       </Section>
-      <Section title="The most for each account" aside="rates hold on each node">
+      <Section title="Maximum per account" aside="rates hold on each node">
         <table>
           <caption className="vh">Ceilings of each account</caption>
           <thead>
@@ -213,7 +226,7 @@ export function LimitsPage() {
           ) : null
         }
       />
-      <Listing query={query} what="limits" columns={['Limit', 'Plan', 'Left']}>
+      <Listing query={query} what="limits" columns={['Limit', 'Plan', 'Unallocated']}>
         {(data) => <Tables org={org} data={data} />}
       </Listing>
     </>

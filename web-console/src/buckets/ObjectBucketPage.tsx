@@ -118,7 +118,7 @@ function useColumns(bucket: string, actions: (item: ObjectItem) => React.ReactNo
       ),
     },
     { id: 'size', header: 'Size', className: 'num', cell: ({ size }) => <Exact value={bytes(size)} exact={exactBytes(size)} /> },
-    { id: 'chunks', header: 'Pieces', className: 'num from-desk', cellClassName: 'ink2', cell: (item) => count(item.chunks) },
+    { id: 'chunks', header: 'Chunks', className: 'num from-desk', cellClassName: 'ink2', cell: (item) => count(item.chunks) },
     {
       id: 'digest',
       header: 'Digest',
@@ -194,7 +194,7 @@ function ObjectTable({ account, bucket, rows, active }: TableProps) {
         name={deleting?.name ?? ''}
         impact={[
           { what: 'Size', figure: bytes(deleting?.size ?? 0) },
-          { what: 'Pieces', figure: count(deleting?.chunks ?? 0) },
+          { what: 'Chunks', figure: count(deleting?.chunks ?? 0) },
         ]}
         consequence="Readers find nothing under the name. There is no undo."
         onConfirm={async () => {

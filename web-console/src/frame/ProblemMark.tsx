@@ -10,8 +10,8 @@ export function ProblemMark({ account }: { account: string }) {
   const warnings = findings ? findings.critical + findings.warning : 0;
   if (warnings === 0) return null;
   return (
-    <span className="to-end line" title={plural(warnings, 'warning')}>
-      <StateMark state="watch" size={10} hidden={plural(warnings, 'warning')} />
+    <span className="to-end line" title={plural(warnings, 'problem')}>
+      <StateMark state={findings?.critical ? 'fault' : 'watch'} size={10} hidden={plural(warnings, 'problem')} />
     </span>
   );
 }

@@ -62,10 +62,19 @@ function Values({ points, spec }: { points: readonly Point[]; spec: ChartSpec })
   );
 }
 
-/** A chart with its legend and its values as a table. `untitled` is for a section that has the title already. */
-export function Chart({ history, spec, untitled }: { history: MetricHistory; spec: ChartSpec; untitled?: boolean }) {
+interface Props {
+  history: MetricHistory;
+  spec: ChartSpec;
+  /** For a section that has the title already. */
+  untitled?: boolean;
+  /** For a page with a live figure, which the mean of the last step would seem to contradict. */
+  withoutLatest?: boolean;
+}
+
+/** A chart with its legend and its values as a table. */
+export function Chart({ history, spec, untitled, withoutLatest }: Props) {
   const points = useMemo(() => pointsOf(history, spec), [history, spec]);
-  const latest = points.slice(-2).filter(isKnown).at(-1);
+  const latest = withoutLatest ? undefined : points.slice(-2).filter(isKnown).at(-1);
   const drawn = drawnLimit(points, spec.limit) !== null;
   return (
     <figure className="time-chart" aria-label={spec.title}>

@@ -38,7 +38,7 @@ export function MetricsPage() {
         <div className="stack time-chart-export">
           <p className="ink2">
             Prometheus can scrape all accounts of the project {here.project.name}. It needs a{' '}
-            <Link to="/accounts/$account/service-accounts" params={{ account: id }}>
+            <Link to="/orgs/$org/service-accounts" params={{ org: here.org.id }}>
               token
             </Link>{' '}
             with the scopes accounts:read, streams:read and consumers:read.

@@ -55,3 +55,9 @@ export function tickLabel(time: number, length: number, zone: Zone): string {
   const text = minuteOf(time, zone);
   return length > 120 * HOUR || text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11);
 }
+
+/** At most five ticks from zero to `top` or above, a power of two apart. */
+export function binaryTicks(top: number): number[] {
+  const step = 2 ** Math.ceil(Math.log2(Math.max(1, top / 4)));
+  return Array.from({ length: Math.ceil(top / step) + 1 }, (_, i) => i * step);
+}

@@ -13,6 +13,8 @@ export interface ChartSpec {
   title: string;
   lines: readonly LineSpec[];
   show: (value: number) => string;
+  /** Whether the axis has ticks that are round in binary units. */
+  binary?: boolean;
   /** Zero or less is no limit. */
   limit?: number | undefined;
 }
@@ -47,10 +49,28 @@ export function accountCharts(account: Account): ChartSpec[] {
   const stored = jetStream(account);
   return [
     trafficChart(account),
-    { title: 'Bytes per second', lines: inAndOut('bytes'), show: sizeRate, limit: account.effective_rate_limits.bytes },
+    {
+      title: 'Bytes per second',
+      lines: inAndOut('bytes'),
+      show: sizeRate,
+      binary: true,
+      limit: account.effective_rate_limits.bytes,
+    },
     { title: 'Connections', lines: one('connections', 'open'), show: amount, limit: account.limits.connections },
-    { title: 'File storage', lines: one('storage_bytes', 'used'), show: size, limit: stored.storage_bytes },
-    { title: 'Memory storage', lines: one('memory_bytes', 'used'), show: size, limit: stored.memory_bytes },
+    {
+      title: 'File storage',
+      lines: one('storage_bytes', 'used'),
+      show: size,
+      binary: true,
+      limit: stored.storage_bytes,
+    },
+    {
+      title: 'Memory storage',
+      lines: one('memory_bytes', 'used'),
+      show: size,
+      binary: true,
+      limit: stored.memory_bytes,
+    },
     REDELIVERIES,
     ...lag('slowest consumer'),
   ];
@@ -60,7 +80,7 @@ export function streamCharts(stream: Stream | undefined): ChartSpec[] {
   return [
     { title: 'Messages per second', lines: inAndOut('messages', ['stored', 'delivered']), show: rate },
     REDELIVERIES,
-    { title: 'Size', lines: one('storage_bytes', 'stored'), show: size, limit: stream?.max_bytes },
+    { title: 'Size', lines: one('storage_bytes', 'stored'), show: size, binary: true, limit: stream?.max_bytes },
     { title: 'Messages kept', lines: one('messages', 'kept'), show: amount, limit: stream?.max_msgs },
     ...lag('slowest consumer'),
   ];

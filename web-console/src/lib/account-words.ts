@@ -23,7 +23,7 @@ export function storageLimit(account: Account): number {
   return jetStream(account).storage_bytes;
 }
 
-/** Streams without those that keep buckets; the limit counts both. */
+/** The streams that the list shows. The limit also counts buckets, snapshots and deleted streams. */
 export function ownStreams(usage: NonNullable<Account['usage']>): number {
-  return usage.streams - (usage.kv_buckets ?? 0) - (usage.object_buckets ?? 0);
+  return usage.streams - (usage.kv_buckets ?? 0) - (usage.object_buckets ?? 0) - (usage.hidden_streams ?? 0);
 }

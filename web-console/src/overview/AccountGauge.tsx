@@ -2,7 +2,8 @@ import { Link } from '@tanstack/react-router';
 import type { AccountOverview, StreamSummary } from '../api/health';
 import type { Account } from '../api/types';
 import { storageLimit } from '../lib/account-words';
-import { bytes, bytesLike, count, rate, share, shortCount } from '../lib/format';
+import { leftWords, levelOf, type Room, roomOf } from '../lib/capacity';
+import { bytes, count, rate, share, shortCount } from '../lib/format';
 import { lagLevel, lagWords, toneOf } from '../lib/lag';
 import { FlowGauge, type Outlet } from '../ui/FlowGauge';
 import { rateText } from '../streams/list-parts';
@@ -32,7 +33,7 @@ function outletOf(account: string, stream: StreamSummary): Outlet {
     rateText: rateText(stream.out_rate),
     behind: lagWords(stream),
     level: lagLevel(stream),
-    levelTitle: `The furthest consumer has ${count(stream.lag_messages ?? 0)} messages to acknowledge`,
+    levelTitle: `The slowest consumer has ${count(stream.lag_messages ?? 0)} messages to acknowledge`,
   };
 }
 
@@ -54,6 +55,11 @@ function outletsOf(
   return [...outlets, { key: 'others', name, valve: 'open', rate: null, rateText: '', behind, level: null }];
 }
 
+function limitWords(limit: number, room: Room | null): string {
+  if (limit < 0) return 'The account sets no limit';
+  return room ? leftWords(room) : `Limit ${bytes(limit)}, usage unknown`;
+}
+
 /** What the account's streams take, what they hold, and how far their consumers are behind. */
 export function AccountGauge({
   id,
@@ -65,13 +71,11 @@ export function AccountGauge({
   overview: AccountOverview;
 }) {
   const { in_rate: inflow, bytes: stored, messages } = overview.totals;
-  const limit = account ? storageLimit(account) : -1;
-  const used = account?.usage?.storage_bytes ?? null;
-  const percent = limit > 0 && used !== null ? share(used, limit) : null;
+  const room = account ? roomOf(account, 'storage') : null;
   const [figure, unit] = rateText(inflow).split('/');
   return (
     <FlowGauge
-      label={`Flow of the account: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} kept by streams`}, ${bytes(stored)} stored`}
+      label={`Flow of the account: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} into streams`}, ${bytes(stored)} stored`}
       inflow={{
         rate: inflow,
         reading: (
@@ -80,26 +84,17 @@ export function AccountGauge({
             {unit ? <span className="unit">msg/{unit}</span> : null}
           </>
         ),
-        facts: inflow === null ? 'not sampled yet' : 'kept by streams',
+        facts: inflow === null ? 'not sampled yet' : 'stored in streams now',
       }}
       tank={{
-        percent,
-        title: 'Stored',
-        limits:
-          percent === null
-            ? 'The account sets no limit'
-            : account?.usage?.archive_bytes
-              ? 'On file and archived'
-              : 'Streams and buckets on file',
-        reading: bytesLike(stored, limit),
+        percent: room && share(room.used, room.limit),
+        reservedTo: room?.reserved ? levelOf(room).percent : 0,
+        title: room ? 'File storage, all replicas' : 'Stored in reachable streams',
+        limits: account ? limitWords(storageLimit(account), room) : null,
+        reading: bytes(room?.used ?? stored),
         facts: (
           <>
-            {percent === null || used === null ? null : (
-              <div className="small">
-                {bytes(used) === bytes(stored) ? '' : `${bytesLike(used, limit)} on file `}of {bytes(limit)},{' '}
-                {percent > 0 && percent < 1 ? 'under 1' : Math.floor(percent)}%
-              </div>
-            )}
+            {room?.reserved ? <div className="small">and {bytes(room.reserved)} reserved</div> : null}
             <div className="small">
               <span className="bold">{shortCount(messages)}</span> messages
             </div>
@@ -108,7 +103,7 @@ export function AccountGauge({
       }}
       outlets={outletsOf(id, overview)}
       outletHead="Stream, furthest behind first"
-      noOutlets="No consumer takes from a stream yet."
+      noOutlets="No consumer reads from a stream yet."
     />
   );
 }

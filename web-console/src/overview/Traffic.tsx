@@ -18,8 +18,8 @@ export function Traffic({ id, account }: { id: string; account: Account | undefi
   const spec = useMemo(() => trafficChart(account), [account]);
   return (
     <Section
-      title={spec.title}
-      aside="last 24 h"
+      title="Client traffic"
+      aside="last 24 h, with core messages, requests and acks"
       end={
         <Link to="/accounts/$account/metrics" params={{ account: id }}>
           All charts
@@ -27,7 +27,7 @@ export function Traffic({ id, account }: { id: string; account: Account | undefi
       }
     >
       <Listing query={query} what="history" columns={['Time', 'In', 'Out']} rows={3}>
-        {(history) => <Chart history={history} spec={spec} untitled />}
+        {(history) => <Chart history={history} spec={spec} untitled withoutLatest />}
       </Listing>
     </Section>
   );
@@ -50,7 +50,7 @@ export function BusiestSubjects({ id, streams }: { id: string; streams: readonly
     },
   ];
   return (
-    <Section title="Busiest subjects" aside="as streams take them">
+    <Section title="Busiest subjects" aside="by stream">
       <DataTable
         caption="Busiest subjects"
         columns={columns}

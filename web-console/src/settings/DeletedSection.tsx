@@ -36,7 +36,7 @@ export function DeletedSection({ account }: { account: Account }) {
   const call = useCall();
   return (
     <Section title="Deleted streams and buckets" aside="kept for some days with their messages">
-      <Listing query={query} what="deleted streams" columns={['Name', 'Held', 'Gone for good']} rows={1} empty={<p className="small ink3">None to restore.</p>}>
+      <Listing query={query} what="deleted streams" columns={['Name', 'Contents', 'Expires']} rows={1} empty={<p className="small ink3">None to restore.</p>}>
         {(rows) => (
           <table style={{ maxWidth: 900 }}>
             <caption className="vh">Deleted streams and buckets</caption>
@@ -44,9 +44,9 @@ export function DeletedSection({ account }: { account: Account }) {
               <tr>
                 <th>Name</th>
                 <th className="from-desk">Kind</th>
-                <th className="num from-desk">Held</th>
+                <th className="num from-desk">Contents</th>
                 <th className="num from-desk">Deleted</th>
-                <th className="num">Gone for good</th>
+                <th className="num">Expires</th>
                 <th>
                   <span className="vh">Actions</span>
                 </th>

@@ -7,8 +7,9 @@ import { asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { Account, DryRun } from '../api/types';
 import { poolHelp } from '../billing/model/limits';
-import { bytesLike, count, share } from '../lib/format';
-import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, toLimitForm, usedOf } from './limits-model';
+import { levelOf, NEAR_LIMIT_PERCENT } from '../lib/capacity';
+import { bytes, count } from '../lib/format';
+import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, roomUnder, toLimitForm } from './limits-model';
 import { useCall } from '../lib/use-call';
 import { useDebounced } from '../lib/use-debounced';
 import { Button } from '../ui/Button';
@@ -26,42 +27,49 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
   const navigate = useNavigate({ from: '/accounts/$account/settings' });
   const setEditing = (on: boolean) => void navigate({ search: on ? { edit: 'limits' } : {}, replace: true, resetScroll: false });
   const tiers = account.limits.jetstream === null;
-  const show = (value: number, size: boolean, like = value) => (value < 0 ? 'no limit' : size ? bytesLike(value, like) : count(value));
+  const show = (value: number, size: boolean) => (value < 0 ? 'no limit' : size ? bytes(value) : count(value));
   return (
     <Section
       title="Limits"
-      aside={tiers ? 'JetStream has limits by number of replicas; the sums are shown' : null}
+      aside={tiers ? 'JetStream has limits by number of replicas; the sums are shown' : 'storage counts every replica'}
       end={
         <Button size="compact" blocked={blocked ?? (tiers ? 'Limits by number of replicas are changed with Terraform or the API.' : null)} onClick={() => setEditing(true)}>
           Change limits
         </Button>
       }
     >
-      <table style={{ maxWidth: 900 }}>
+      <table style={{ maxWidth: 1080 }}>
         <caption className="vh">Limits of {account.name}</caption>
         <thead>
           <tr>
-            <th>Limit</th>
+            <th>Resource</th>
             <th className="num">Used</th>
-            <th className="num">Of</th>
+            <th className="num from-desk">Reserved</th>
+            <th className="num">Left</th>
+            <th className="num">Limit</th>
             <th className="from-desk" style={{ width: 120 }}>
               <span className="vh">Share used</span>
             </th>
-            <th className="from-desk">At the limit</th>
+            <th className="from-desk from-1060">At the limit</th>
           </tr>
         </thead>
         <tbody>
           {LIMITS.map((row) => {
             const most = limitOf(account, row.field);
-            const used = usedOf(account, row.field);
-            const percent = used !== null && most > 0 ? share(used, most) : null;
+            const room = roomUnder(account, row.field);
+            const level = room && most > 0 ? levelOf(room) : null;
             return (
               <tr key={row.field}>
-                <td>{row.name}</td>
-                <td className={used ? 'num' : 'num ink3'}>{used === null ? <Exact value="–" exact="the broker does not count it for an account" /> : show(used, row.size, most)}</td>
+                <td>
+                  <span className="wrap-words">{row.name}</span>
+                  {room?.reserved ? <div className="only-phone tiny ink3">{bytes(room.reserved)} reserved</div> : null}
+                </td>
+                <td className={room?.used ? 'num' : 'num ink3'}>{room ? show(room.used, row.size) : <Exact value="–" exact={account.usage ? 'the broker does not count it for an account' : 'the broker or a region is unreachable'} />}</td>
+                <td className="num from-desk">{room?.reserved ? <Exact value={bytes(room.reserved)} exact="set aside by the maximum sizes of streams and buckets, and not yet used" /> : null}</td>
+                <td className="num">{room && room.left !== null ? show(room.left, row.size) : null}</td>
                 <td className={most < 0 ? 'num ink3' : 'num'}>{show(most, row.size)}</td>
-                <td className="from-desk">{percent === null ? null : <LevelTube thin percent={percent} tone={percent >= 80 ? 'watch' : 'water'} />}</td>
-                <td className="ink3 from-desk">{most < 0 ? '' : row.effect}</td>
+                <td className="from-desk">{level ? <LevelTube thin {...level} tone={level.percent >= NEAR_LIMIT_PERCENT ? 'watch' : 'water'} /> : null}</td>
+                <td className="ink3 from-desk from-1060">{most < 0 ? '' : row.effect}</td>
               </tr>
             );
           })}

@@ -1,5 +1,6 @@
 import type { Account, AccountPatch } from '../api/types';
 import { jetStream } from '../lib/account-words';
+import { room, type Room, roomOf } from '../lib/capacity';
 import { readCount } from '../lib/typed/count';
 import { problemOf, type Reading, valueOf } from '../lib/typed/reading';
 import { readSize, sizeField, type SizeUnit } from '../lib/typed/size';
@@ -51,23 +52,19 @@ export function limitOf(account: Account, field: LimitField): number {
   return value === 0 && ZERO_IS_NONE.includes(field) ? -1 : value;
 }
 
-export function usedOf(account: Account, field: LimitField): number | null {
-  switch (field) {
-    case 'connections':
-      return account.usage?.connections ?? null;
-    case 'js.storage_bytes':
-      return account.usage?.storage_bytes ?? null;
-    case 'js.memory_bytes':
-      return account.usage?.memory_bytes ?? null;
-    case 'archive_bytes':
-      return account.usage?.archive_bytes ?? null;
-    case 'js.streams':
-      return account.usage?.streams ?? null;
-    case 'js.consumers':
-      return account.usage?.consumers ?? null;
-    default:
-      return null;
-  }
+/** Null where the broker counts nothing for the limit, or cannot be asked. */
+export function roomUnder(account: Account, field: LimitField): Room | null {
+  if (field === 'js.storage_bytes') return roomOf(account, 'storage');
+  if (field === 'js.memory_bytes') return roomOf(account, 'memory');
+  const { usage } = account;
+  const counted: Partial<Record<LimitField, number | null | undefined>> = {
+    connections: usage?.connections,
+    archive_bytes: usage?.archive_bytes,
+    'js.streams': usage?.streams,
+    'js.consumers': usage?.consumers,
+  };
+  const used = counted[field] ?? null;
+  return used === null ? null : room(used, limitOf(account, field));
 }
 
 /** A limit as typed; empty is no limit. */

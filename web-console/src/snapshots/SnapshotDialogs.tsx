@@ -1,9 +1,12 @@
 import { useForm } from '@mantine/form';
 import type { Stream } from '../api/types';
 import { curl } from '../lib/code-tabs';
-import { big, bytes, dateTime, plural } from '../lib/format';
+import { textProps } from '../lib/form-input';
+import { big, bytes, dateTime, exactBytes, plural } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { nameProblem, subjectProblem, subjectsIn } from '../lib/subject';
+import { andThen, problemOf, value, valueOf, wrong } from '../lib/typed/reading';
+import { readSize } from '../lib/typed/size';
 import { Button, buttonClass } from '../ui/Button';
 import { Code } from '../ui/Code';
 import { Dialog } from '../ui/Dialog';
@@ -11,6 +14,7 @@ import { noteDone } from '../ui/done-notes';
 import { FormDialog } from '../ui/FormDialog';
 import { CheckField, More, TextField } from '../ui/FormFields';
 import { SubjectListHints } from '../ui/SubjectHint';
+import { SizeField } from '../ui/TypedFields';
 import {
   bucketOf,
   contentUrl,
@@ -76,13 +80,27 @@ interface Props {
   onClose: () => void;
 }
 
+function readLimit(text: string, snapshot: Snapshot) {
+  const least = Math.max(1, snapshot.stream_bytes);
+  return andThen(readSize(text, 'MiB'), (size) =>
+    size < least ? wrong(`The snapshot needs at least ${exactBytes(least)}.`) : value(size),
+  );
+}
+
 export function RestoreDialog({ snapshot, onClose }: Props) {
   const { zone } = usePrefs();
   const restore = useRestoreSnapshot(snapshot);
   const bucket = bucketOf(snapshot.stream);
   const form = useForm({
-    initialValues: { asBucket: !!bucket, name: `${bucket ?? snapshot.stream}_RESTORED`, subjects: '', keep: false },
+    initialValues: {
+      asBucket: !!bucket,
+      name: `${bucket ?? snapshot.stream}_RESTORED`,
+      subjects: '',
+      keep: false,
+      size: '',
+    },
     validate: {
+      size: (text) => problemOf(readLimit(text, snapshot)),
       name: (name, values) => (values.asBucket ? null : nameProblem(name)),
       subjects: (text, values) =>
         values.asBucket ? null : (subjectsIn(text).map(subjectProblem).find(Boolean) ?? null),
@@ -90,10 +108,13 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
   });
   const { asBucket, name, keep } = form.values;
   const subjects = subjectsIn(form.values.subjects);
+  const size = valueOf(readLimit(form.values.size, snapshot));
+  const limit = size ? { max_bytes: size } : {};
   const request: RestoreRequest = asBucket
-    ? { name: snapshot.stream }
+    ? { name: snapshot.stream, ...limit }
     : {
         name,
+        ...limit,
         ...(subjects.length ? { subjects } : {}),
         ...(keep ? { keep_settings: true } : {}),
       };
@@ -139,10 +160,17 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
             checked={keep}
             onChange={(on) => form.setFieldValue('keep', on)}
             text="Keep all settings, to replace a lost stream"
-            help="Otherwise it gets no age limit, mirror, sources, republishing or schedules."
+            help="Otherwise it gets no age or size limit, mirror, sources, republishing or schedules."
           />
         </>
       )}
+      <SizeField
+        label="Maximum size"
+        unit="MiB"
+        placeholder={keep || asBucket ? 'as before' : 'no limit'}
+        help={`Reserved from the account’s storage for each replica. The snapshot holds ${bytes(snapshot.stream_bytes)}.`}
+        {...textProps(form, 'size')}
+      />
       <AsCall path={`/v1/accounts/${snapshot.account_id}/snapshots/${snapshot.id}/actions/restore`} body={request} />
     </FormDialog>
   );

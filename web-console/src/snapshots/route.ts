@@ -4,5 +4,6 @@ import { streams } from '../routes/parents';
 export const snapshotList = createRoute({
   getParentRoute: () => streams,
   path: '~snapshots',
+  staticData: { crumb: { text: 'Snapshots' } },
   component: lazyRouteComponent(() => import('./SnapshotsPage'), 'SnapshotsPage'),
 });

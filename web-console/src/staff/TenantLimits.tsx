@@ -114,7 +114,7 @@ export function TenantLimits({ detail }: { detail: TenantDetail }) {
                     {override ? <OverrideNote override={override} /> : null}
                   </span>
                 </td>
-                <td className="num ink2 from-desk">{used === undefined ? '–' : limitText(name, used, limits[name])}</td>
+                <td className="num ink2 from-desk">{used === undefined ? '–' : limitText(name, used)}</td>
                 <td className={override ? 'num bold' : 'num'}>{limitText(name, limits[name] ?? -1)}</td>
                 <td className="num">
                   <span className="line wrap" style={{ justifyContent: 'flex-end' }}>

@@ -80,8 +80,8 @@ it('suspends with a reason and a note, and restores', async () => {
 
 it('sends typed sizes, times and amounts as exact values', async () => {
   const { user, billing, send } = asStaff();
-  await user.click(await screen.findByLabelText('Override Storage on file'));
-  await send('Set override', { 'Storage on file': '1,5 TiB', Expires: '13.01.2027 09:00', Note: 'Migration' });
+  await user.click(await screen.findByLabelText('Override File storage'));
+  await send('Set override', { 'File storage': '1,5 TiB', Expires: '13.01.2027 09:00', Note: 'Migration' });
   expect(billing.overrides.at(-1)).toMatchObject({
     limit: 'storage_bytes',
     value: 1.5 * 2 ** 40,

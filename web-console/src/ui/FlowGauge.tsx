@@ -24,6 +24,8 @@ interface Props {
   tank: {
     /** 0 to 100; null where nothing limits the tank. */
     percent: number | null;
+    /** The level with reservations, drawn paler. */
+    reservedTo?: number;
     title: string;
     limits: React.ReactNode;
     reading: string;
@@ -108,6 +110,7 @@ export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets,
         </svg>
       </div>
       <div className={tank.percent === null ? 'tank open' : 'tank'}>
+        {tank.reservedTo ? <div className="level" style={{ height: `${tank.reservedTo}%`, opacity: 0.4 }} /> : null}
         {/* An empty tank has no surface. */}
         {tank.percent === null || tank.percent === 0 ? null : <div className="level" style={{ height: `${tank.percent}%` }} />}
         {tank.percent === null ? null : (

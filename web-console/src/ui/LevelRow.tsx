@@ -8,12 +8,15 @@ interface Props {
   percent: number;
   /** Whether something stops or is exceeded at 100 percent. An allowance that only starts to cost stays quiet. */
   warns?: boolean;
+  warnsFrom?: number;
+  /** The part of `percent` that is only reserved. */
+  reserved?: number;
   children: ReactNode;
 }
 
 /** A name, its share of a whole as a bar, and the figures below. */
-export function LevelRow({ name, percent, warns = true, children }: Props) {
-  const tone = !warns || percent < 80 ? 'water' : percent < 100 ? 'watch' : 'fault';
+export function LevelRow({ name, percent, warns = true, warnsFrom = 80, reserved = 0, children }: Props) {
+  const tone = !warns || percent < warnsFrom ? 'water' : percent < 100 ? 'watch' : 'fault';
   return (
     <div>
       <div className="line">
@@ -23,7 +26,7 @@ export function LevelRow({ name, percent, warns = true, children }: Props) {
           {percent > 0 && percent < 1 ? 'under 1' : percent >= 1000 ? 'over 999' : Math.floor(percent)}%
         </span>
       </div>
-      <LevelTube percent={Math.min(100, percent)} tone={tone} />
+      <LevelTube percent={Math.min(100, percent)} reserved={reserved} tone={tone} />
       <div className="tiny ink3" style={{ marginTop: 4 }}>
         {children}
       </div>

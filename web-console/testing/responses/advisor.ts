@@ -111,12 +111,15 @@ const one =
   ({ state, query }: Call) =>
     page(state.streams.has('ORDERS') && (query['filter[state]'] ?? 'open') === 'open' ? [row] : []);
 
+function status({ state }: Call) {
+  const counts = { critical: 0, warning: Number(state.streams.has('ORDERS')), info: 0, dismissed: 0, omitted: 0 };
+  return { checked_at: AT, complete: true, ...counts, settings: SETTINGS };
+}
+
 export const advisorRoutes = [
   routes(ACCOUNT, {
-    'GET /advisor': ({ state }) => {
-      const counts = { critical: 0, warning: Number(state.streams.has('ORDERS')), info: 0, dismissed: 0, omitted: 0 };
-      return { checked_at: AT, complete: true, ...counts, settings: SETTINGS };
-    },
+    'GET /advisor': status,
+    'POST /advisor/actions/check': status,
     'GET /findings': one(FINDING),
     'GET /alerts': one(ALERT),
     'GET /alert-rules': one(RULE),
