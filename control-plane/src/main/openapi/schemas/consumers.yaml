@@ -93,6 +93,8 @@ Consumer:
     pause_remaining: {type: [string, 'null'], description: 'A duration such as "90s", "15m", "72h", "1h30m".', format: duration-go,
       examples: [72h]}
     push_bound: {type: boolean}
+    standby: {type: boolean, description: 'True for a copy on a failover mirror, and for a consumer of a stream that such a mirror
+        has superseded. It delivers nothing. Absent otherwise.'}
     cluster: {oneOf: [{$ref: '#/components/schemas/ClusterInfo'}, {type: 'null'}]}
     etag: {$ref: '#/components/schemas/ETag'}
     status: {oneOf: [{$ref: '#/components/schemas/ConsumerStatus'}, {type: 'null'}], description: Only with `include_status=true`.}

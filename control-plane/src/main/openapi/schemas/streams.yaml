@@ -203,6 +203,22 @@ Stream:
         the same name or overlapping subjects while the regions were cut off. Absent when there are none.}
     superseded_by: {$ref: '#/components/schemas/StreamInRegion', description: The promoted mirror that has taken over its subjects.
         It keeps its messages and takes no new ones.}
+    former_names: {type: array, items: {type: string}, description: 'The names that it took over in failovers, oldest first. NATS
+        clients reach it by these too. Absent when there are none.'}
+    failover: {$ref: '#/components/schemas/MirrorFailover'}
+
+MirrorFailover:
+  type: object
+  description: How a failover mirror copies the consumers of its origin. Other streams have none.
+  required: [consumers, copied_at, error, failed]
+  properties:
+    consumers: {type: integer, description: How many consumers it has copied.}
+    copied_at: {type: [string, 'null'], format: date-time, description: When its present leader last copied all positions.}
+    error: {type: [string, 'null'], description: Why it cannot copy now.}
+    failed:
+      type: array
+      description: Up to 16 consumers that could not be copied.
+      items: {type: object, required: [consumer, error], properties: {consumer: {type: string}, error: {type: string}}}
 
 StreamPage:
   type: object

@@ -48,7 +48,7 @@ public enum MetadataFlag {
     /** The configuration as the API shows it. */
     public static ObjectNode hidden(JsonNode config) {
         ObjectNode out = SINGLE_REPLICA.set(DELETION_PROTECTION.set(config, false), false);
-        remove(out, PROMOTION_KEY);
+        FailoverMetadata.INTERNAL.forEach(key -> remove(out, key));
         return out;
     }
 

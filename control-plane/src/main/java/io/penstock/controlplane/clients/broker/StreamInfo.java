@@ -151,7 +151,19 @@ public record StreamInfo(JsonNode json) {
         return !isMirror() && metadata().has(MetadataFlag.PROMOTION_KEY);
     }
 
-    public List<String> subjects() {
+    public boolean isSuperseded() {
+return json.hasNonNull("superseded_by");
+}
+
+public List<String> formerNames() {
+return FailoverMetadata.formerNames(config());
+}
+
+public String firstName() {
+return FailoverMetadata.firstName(config());
+}
+
+public List<String> subjects() {
         return config().path("subjects").valueStream().map(JsonNode::asText).toList();
     }
 

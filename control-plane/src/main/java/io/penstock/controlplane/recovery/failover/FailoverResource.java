@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
@@ -54,8 +55,11 @@ public class FailoverResource {
             @Doc("Another region in which the account is open.") @NotBlank(message = "a region is needed")
             String region,
 
-            @Doc(value = "Default: the stream's name, `_` and the region in upper case.", schema = "StreamName")
-            String name) {}
+            @Doc(value = "Default: the stream's first name, `_` and the region in upper case.", schema = "StreamName")
+            String name,
+
+@Doc("Whether the mirror copies the stream's durable consumers with their positions, and takes over its name, snapshot schedule, connectors and alert rules when it is promoted. Default: true for buckets, work queues, interest streams and streams with `former_names`; otherwise false.")
+Boolean failover) {}
 
     /** As in the API document. */
     @Schema(input = true)
@@ -84,7 +88,7 @@ public class FailoverResource {
             summary = "Mirror a stream in another region",
             description =
                     "The mirror gets the storage, replicas, limits and archive settings of the "
-                            + "stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.",
+                            + "stream. For a bucket, give its `stream_name`. Mirrors and counter streams are refused with 409. A dry run answers 200.",
             dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201, schema = "Stream", dryRun = "Stream")
@@ -93,14 +97,12 @@ public class FailoverResource {
         RegionMirrorCreate form = body.read();
         Found origin = access.find(account, stream);
         String region = form.region().strip().toLowerCase(Locale.ROOT);
-        ObjectNode config = MirrorForm.of(origin.info(), region, form.name());
+        ObjectNode config = MirrorForm.of(origin.info(), region, form.name(), Objects.requireNonNullElse(form.failover(), MirrorForm.needsFailover(origin.info())));
         access.requireOpen(account, region);
-        if (StreamKind.of(config.path("name").asText()) != StreamKind.STREAM) {
-            throw ProblemException.invalid("name", "reserved", "names with KV_ and OBJ_ belong to buckets");
-        }
-        return commands.resumable(
-                        earlier -> StreamAccess.view(setup.create(account, StreamKind.STREAM, config, false, earlier)))
-                .plan(() -> StreamAccess.view(setup.create(account, StreamKind.STREAM, config, true, Optional.empty())))
+        StreamKind kind = StreamKind.of(origin.name());
+return commands.resumable(
+                        earlier -> StreamAccess.view(setup.create(account, kind, config, false, earlier)))
+                .plan(() -> StreamAccess.view(setup.create(account, kind, config, true, Optional.empty())))
                 .once(body)
                 .created(
                         _ -> StreamKind.STREAM.path(account, config.path("name").asText()));
@@ -125,7 +127,8 @@ public class FailoverResource {
             id = "promoteMirror",
             summary = "Let a mirror take the place of its origin",
             description = "The mirror stops copying and takes over the subjects, also while the origin is "
-                    + "unreachable. The origin keeps its messages and takes no more. Consumers are not copied. "
+                    + "unreachable. The origin keeps its messages and takes no more. "
++ "A failover mirror also takes over its name and consumers. "
                     + "Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does "
                     + "not check `subjects`.",
             dryRun = true,

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,38 +37,52 @@ final class MirrorForm {
 
     private MirrorForm() {}
 
-    /** @param name null for the origin's name with the region's after it */
-    static ObjectNode of(StreamInfo origin, String region, String name) {
+    /** Whether only a failover mirror can stand in for this stream. */
+static boolean needsFailover(StreamInfo origin) {
+return StreamKind.of(origin.name()) != StreamKind.STREAM || !"limits".equals(origin.retention()) || !origin.formerNames().isEmpty();
+}
+
+/** @param name null for the origin's first name with the region's after it */
+static ObjectNode of(StreamInfo origin, String region, String name, boolean failover) {
         JsonNode config = origin.config();
-        requireMirrorable(origin);
+        requireMirrorable(origin, failover);
         if (origin.region().filter(region::equals).isPresent()) {
             throw ProblemException.invalid(
                     "region", "region", "the stream itself is in " + region + "; choose another region");
         }
         ObjectNode mirror = JsonNodeFactory.instance.objectNode();
-        mirror.put("name", name == null ? origin.name() + "_" + region.toUpperCase(Locale.ROOT) : name);
-        COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
+        mirror.put("name", name == null ? origin.firstName() + "_" + region.toUpperCase(Locale.ROOT) : name);
+        StreamKind kind = StreamKind.of(origin.name());
+if (StreamKind.of(mirror.path("name").asText()) != kind) {
+throw ProblemException.invalid("name", "reserved", kind == StreamKind.STREAM ? "names with KV_ and OBJ_ belong to buckets" : "the mirror of this bucket needs " + kind.stream("") + " and then letters, digits, _ and -");
+}
+COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
         origin.metadata().forEachEntry((key, value) -> {
-            if (ArchiveSetting.isKey(key)) {
+            if (failover ? !key.startsWith("_nats.") && !FailoverMetadata.INTERNAL.contains(key) : ArchiveSetting.isKey(key)) {
                 mirror.withObjectProperty("metadata").set(key, value);
             }
         });
-        mirror.putObject("mirror").put("name", origin.name());
+        if (failover) {
+ObjectNode metadata = mirror.withObjectProperty("metadata").put(FailoverMetadata.ENABLED, "true");
+if (kind != StreamKind.STREAM) {
+metadata.put(FailoverMetadata.BUCKET_STREAM, origin.firstName());
+}
+}
+mirror.putObject("mirror").put("name", origin.name());
         mirror.putObject("placement").put("cluster", region);
         return mirror;
     }
 
-    private static void requireMirrorable(StreamInfo origin) {
+    private static void requireMirrorable(StreamInfo origin, boolean failover) {
         String reason = null;
-        if (StreamKind.of(origin.name()) != StreamKind.STREAM) {
-            reason = "Clients find a bucket by the name of its stream, so a mirror could not stand in for it.";
+        if (failover && origin.isSuperseded()) { reason = "A promoted mirror has superseded it. Mirror that stream instead.";
         } else if (origin.isMirror()) {
             reason = "It is a mirror itself. Mirror its origin, or promote it first.";
         } else if (origin.config().path("allow_msg_counter").asBoolean()) {
             reason = "The mirror of a counter stream could not be promoted.";
-        } else if (!"limits".equals(origin.retention())) {
+        } else if (!failover && needsFailover(origin)) {
             reason =
-                    "Only a stream with the retention limits can be mirrored: a mirror does not learn of acknowledgements.";
+                    "The mirror of a bucket, work queue, interest stream or stream with former names needs failover: true.";
         }
         if (reason != null) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, reason);

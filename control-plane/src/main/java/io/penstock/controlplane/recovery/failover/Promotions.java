@@ -22,12 +22,14 @@ import java.util.function.Supplier;
 /** Makes a mirror take the place of its origin. */
 @ApplicationScoped
 class Promotions {
+    private final Followers followers;
     private final JetStream jetStream;
     private final BrokerAudit audit;
     private final Event<StreamOpened> opened;
     private final Regions regions;
 
-    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened) {
+    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened, Followers followers) {
+        this.followers = followers;
         this.regions = regions;
         this.jetStream = jetStream;
         this.audit = audit;
@@ -77,7 +79,8 @@ class Promotions {
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
         StreamInfo info = new StreamInfo(StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion));
-        return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+        followers.follow(account, List.of(info));
+return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */

@@ -84,7 +84,7 @@ public class KvChangesResource {
         if (key == null) {
             throw ProblemException.invalidQuery("key", "a key is needed");
         }
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
         String prefix = KvForm.keyPrefix(found.info().config());
         Browser.Result page = browser.backward(
                 new Browser.Query(
@@ -113,7 +113,7 @@ public class KvChangesResource {
             @PathParam("bucket") String bucket,
             @QueryParam("filter") @Doc("Keys with wildcards; default all.") String filter) {
         String keys = KvEntries.filter(filter);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
         String prefix = KvForm.keyPrefix(found.info().config());
         tails.stream(
                 found, prefix + keys, Decoder.NONE, message -> change(prefix, Messages.view(message, Tails.PREVIEW)));

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.kv;
 
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -65,7 +66,10 @@ public final class KvForm implements Buckets.Form {
         }
         own(name, settings, out);
         if (settings.has("mirror") && settings.get("mirror").isNull() && current.hasNonNull("mirror")) {
-            if (!keyPrefix(current).equals(prefix(name))) {
+            if (current.path("metadata").has(FailoverMetadata.ENABLED)) {
+throw ProblemException.of(ErrorCode.STATE_CONFLICT, "This is a failover mirror. Promote it with actions/promote of the stream " + kind().stream(name) + ".");
+}
+if (!keyPrefix(current).equals(prefix(name))) {
                 throw ProblemException.of(
                         ErrorCode.STATE_CONFLICT,
                         "This mirror stores its keys under its origin's name, so clients would find none after a promotion. Make a bucket that has the origin in sources, and remove that source when it has caught up.");
@@ -81,9 +85,8 @@ public final class KvForm implements Buckets.Form {
         boolean renames = config.at("/mirror/subject_transforms")
                 .valueStream()
                 .anyMatch(one -> !one.path("dest").asText().isEmpty());
-        String stream = StreamKind.KV_BUCKET.holds(origin) && !renames
-                ? origin
-                : config.path("name").asText();
+        boolean noted = config.path("metadata").has(FailoverMetadata.BUCKET_STREAM);
+String stream = StreamKind.KV_BUCKET.holds(origin) && !renames && !noted ? origin : FailoverMetadata.bucketStream(config);
         return prefix(StreamKind.KV_BUCKET.name(stream));
     }
 

@@ -88,8 +88,12 @@ public class KvResource {
             String value,
             @Doc("Bytes.") long size,
             @Doc(type = "string", format = "date-time") JsonNode createdAt,
-            String etag)
-            implements Tagged {}
+String etag) implements Tagged {
+/** A bucket has several names after a failover. The answer has the one that was asked for. */
+KvEntry in(String name) {
+return new KvEntry(accountId, name, key, revision, encoding, value, size, createdAt, etag);
+}
+}
 
     /** A value to set. */
     @Schema(input = true)
@@ -222,7 +226,7 @@ public class KvResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         KvEntries.Keys wanted = KvEntries.Keys.of(filter, prefix, contains);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
         StreamSubjects.Page<KvKey> page = entries.keys(found, wanted, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
@@ -241,8 +245,8 @@ public class KvResource {
             throw ProblemException.invalidQuery("revision", "a revision as a string of digits");
         }
         String checked = KvEntries.checked(key);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
-        return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)));
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
+        return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)).in(bucket));
     }
 
     @PUT
@@ -263,10 +267,10 @@ public class KvResource {
                 Publishing.payload("value", form.value(), form.encoding()),
                 form.createOnly() != null && form.createOnly(),
                 expected);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
         refuseMirror(found);
         entries.check(found, checked, put);
-        return commands.of(() -> entries.put(found, checked, put))
+        return commands.of(() -> entries.put(found, checked, put).in(bucket))
                 .plan(() -> PublishChecks.planEntry(found, put.value().length))
                 .ok();
     }
@@ -282,7 +286,7 @@ public class KvResource {
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("purge") @Doc(value = "Remove the key's history too.", byDefault = "false") boolean purge) {
         String checked = KvEntries.checked(key);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
+        StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
         refuseMirror(found);
         KvEntry there = entries.get(found, checked, null);
         Etags.check(ifMatch, there.etag());

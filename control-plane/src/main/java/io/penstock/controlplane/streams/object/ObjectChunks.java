@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The messages that hold one version of an object, as NATS clients store them. */
-record ObjectChunks(String account, String bucket, String nuid) {
+record ObjectChunks(String account, StoredBucket bucket, String nuid) {
     /** A transfer may take a minute, and a second more for each 32 KiB, up to this time. */
     static final Duration LONGEST_TRANSFER = Duration.ofHours(1);
 
@@ -26,11 +26,11 @@ record ObjectChunks(String account, String bucket, String nuid) {
     }
 
     String stream() {
-        return StreamKind.OBJECT_BUCKET.stream(bucket);
+        return bucket.stream();
     }
 
     String subject() {
-        return "$O." + bucket + ".C." + nuid;
+        return "$O." + bucket.name() + ".C." + nuid;
     }
 
     void purge(JetStream jetStream) {

@@ -94,7 +94,7 @@ public class ObjectContentResource {
             @HeaderParam("Repr-Digest") @Doc("`sha-256=:<base64>:`. Content with another digest gets 422.")
                     String digest,
             InputStream content) {
-        StreamInfo info = buckets.find(account, bucket, ObjectForm.OBJECTS).info();
+        StreamInfo info = buckets.contents(account, bucket, ObjectForm.OBJECTS).info();
         if (info.isSealed() || info.isMirror()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "The bucket is sealed or a mirror, and takes no objects.");
@@ -102,7 +102,7 @@ public class ObjectContentResource {
         long size = RequestBounds.uploadSize(routing);
         RequestBounds.requireUploadSize(size);
         ObjectUploads.Upload upload = new ObjectUploads.Upload(
-                account, bucket, newName(name == null ? item : name), description, expected(digest), size, createOnly);
+                account, StoredBucket.of(info), newName(name == null ? item : name), description, expected(digest), size, createOnly);
         String org = access.require(account).orgId();
         return slots.in(Slots.Kind.TRANSFER, org, () -> ObjectItems.view(uploads.store(upload, content)));
     }
@@ -140,13 +140,14 @@ public class ObjectContentResource {
     }
 
     private ObjectDownload open(String account, String bucket, String name, boolean followLink) {
-        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS);
-        ObjectItems.Stored object = items.get(account, bucket, name);
+        StreamAccess.Found found = buckets.contents(account, bucket, ObjectForm.OBJECTS);
+        StoredBucket stored = StoredBucket.of(found.info());
+ObjectItems.Stored object = items.get(account, stored, name);
         ObjectResource.ObjectLink link = ObjectItems.view(object).link();
         if (link == null) {
             long first = found.info().firstSeq();
             // Clients write the metadata after the last chunk.
-            return new ObjectDownload(scans, object.chunks(account, bucket), object, first, object.seq());
+            return new ObjectDownload(scans, object.chunks(account, stored), object, first, object.seq());
         }
         if (link.name() == null || !followLink) {
             throw ProblemException.of(

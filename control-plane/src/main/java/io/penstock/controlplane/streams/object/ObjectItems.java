@@ -41,35 +41,35 @@ public class ObjectItems {
 
     /** An object's metadata, with the subject, sequence and time of the message that holds it. */
     record Stored(String subject, long seq, JsonNode time, ObjectNode meta) {
-        ObjectChunks chunks(String account, String bucket) {
+        ObjectChunks chunks(String account, StoredBucket bucket) {
             return new ObjectChunks(account, bucket, meta.path("nuid").asText());
         }
     }
 
     /** A page of the objects that are not deleted, behind the subject {@code after}. */
-    StreamSubjects.Page<ObjectResource.ObjectItem> list(String account, String bucket, String after, int size) {
+    StreamSubjects.Page<ObjectResource.ObjectItem> list(String account, StoredBucket bucket, String after, int size) {
         return subjects.list(
-                new StreamSubjects.Query(account, StreamKind.OBJECT_BUCKET.stream(bucket), "$O." + bucket + ".M.>"),
+                new StreamSubjects.Query(account, bucket.stream(), "$O." + bucket.name() + ".M.>"),
                 after,
                 size,
                 subject -> last(account, bucket, subject.name()).map(ObjectItems::view));
     }
 
-    Stored get(String account, String bucket, String name) {
+    Stored get(String account, StoredBucket bucket, String name) {
         return find(account, bucket, name).orElseThrow(ProblemException::notFound);
     }
 
-    Optional<Stored> find(String account, String bucket, String name) {
+    Optional<Stored> find(String account, StoredBucket bucket, String name) {
         return subjects(bucket, name).stream()
                 .flatMap(subject -> last(account, bucket, subject).stream())
                 .findFirst();
     }
 
     /** Most clients write the name into the subject in URL-safe base64; the Java client uses the basic alphabet. */
-    static List<String> subjects(String bucket, String name) {
+    static List<String> subjects(StoredBucket bucket, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         return Stream.of(Base64.getUrlEncoder(), Base64.getEncoder())
-                .map(alphabet -> "$O." + bucket + ".M." + alphabet.encodeToString(bytes))
+                .map(alphabet -> "$O." + bucket.name() + ".M." + alphabet.encodeToString(bytes))
                 .distinct()
                 .toList();
     }
@@ -80,7 +80,7 @@ public class ObjectItems {
     }
 
     /** Marks the object as deleted and removes its chunks, as clients do. */
-    void delete(String account, String bucket, String name) {
+    void delete(String account, StoredBucket bucket, String name) {
         Stored stored = get(account, bucket, name);
         ObjectNode meta = stored.meta().deepCopy();
         meta.put("deleted", true);
@@ -88,7 +88,7 @@ public class ObjectItems {
         meta.put("chunks", 0);
         meta.put("digest", "");
         meta.put("mtime", clock.instant().toString());
-        audit.around(account, "object.deleted", path(account, bucket, name), Map.of("name", name), () -> {
+        audit.around(account, "object.deleted", path(account, bucket.name(), name), Map.of("name", name), () -> {
             JsonNode ack = jetStream.publish(
                     account,
                     stored.subject(),
@@ -100,10 +100,10 @@ public class ObjectItems {
     }
 
     /** Empty for a deleted object too. */
-    private Optional<Stored> last(String account, String bucket, String subject) {
+    private Optional<Stored> last(String account, StoredBucket bucket, String subject) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("last_by_subj", subject);
         return jetStream
-                .message(account, StreamKind.OBJECT_BUCKET.stream(bucket), query)
+                .message(account, bucket.stream(), query)
                 .flatMap(message -> parse(message.path("data").asText(""))
                         .filter(meta -> !meta.path("deleted").asBoolean())
                         .map(meta -> new Stored(subject, message.path("seq").asLong(), message.path("time"), meta)));

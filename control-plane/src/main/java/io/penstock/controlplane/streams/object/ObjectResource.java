@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.object;
 
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
@@ -158,8 +160,8 @@ public class ObjectResource {
     public Paging.Page<ObjectItem> items(
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        buckets.find(account, bucket, ObjectForm.OBJECTS);
-        StreamSubjects.Page<ObjectItem> page = items.list(account, bucket, window.after(), window.size());
+        StoredBucket stored = StoredBucket.of(buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
+        StreamSubjects.Page<ObjectItem> page = items.list(account, stored, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
 
@@ -175,8 +177,8 @@ public class ObjectResource {
                     @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
                             + "path cannot carry.")
                     String name) {
-        buckets.find(account, bucket, ObjectForm.OBJECTS);
-        return ObjectItems.view(items.get(account, bucket, name == null ? item : name));
+        StoredBucket stored = StoredBucket.of(buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
+        return ObjectItems.view(items.get(account, stored, name == null ? item : name));
     }
 
     @DELETE
@@ -191,11 +193,15 @@ public class ObjectResource {
                     @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
                             + "path cannot carry.")
                     String name) {
-        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS);
+        StreamAccess.Found found = buckets.contents(account, bucket, ObjectForm.OBJECTS);
+if (found.info().isMirror()) {
+throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The bucket is a mirror. Delete the object in its origin.");
+}
+StoredBucket stored = StoredBucket.of(found.info());
         String object = name == null ? item : name;
-        return commands.action(() -> items.delete(account, bucket, object))
+        return commands.action(() -> items.delete(account, stored, object))
                 .plan(() -> {
-                    long size = items.get(account, bucket, object)
+                    long size = items.get(account, stored, object)
                             .meta()
                             .path("size")
                             .asLong();

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.object;
 
+import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.streams.stream.StreamNames;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,6 +40,7 @@ class ObjectUploads implements DueHandler {
     private static final int CHUNK_BYTES = 128 << 10;
     private static final Duration CLEAN_AFTER = ObjectChunks.LONGEST_TRANSFER.plusMinutes(5);
 
+    private final StreamNames names;
     private final JetStream jetStream;
     private final ObjectItems items;
     private final AccountAccess access;
@@ -53,7 +56,8 @@ class ObjectUploads implements DueHandler {
             AccountViews accounts,
             BrokerAudit audit,
             DueTasks tasks,
-            Clock clock) {
+            Clock clock, StreamNames names) {
+        this.names = names;
         this.jetStream = jetStream;
         this.items = items;
         this.access = access;
@@ -70,7 +74,7 @@ class ObjectUploads implements DueHandler {
      */
     record Upload(
             String account,
-            String bucket,
+            StoredBucket bucket,
             String name,
             String description,
             byte[] digest,
@@ -100,7 +104,7 @@ class ObjectUploads implements DueHandler {
         audit.around(
                 upload.account(),
                 "object.uploaded",
-                ObjectItems.path(upload.account(), upload.bucket(), upload.name()),
+                ObjectItems.path(upload.account(), upload.bucket().name(), upload.name()),
                 Map.of("name", upload.name()),
                 () -> commit(
                         upload,
@@ -179,7 +183,7 @@ class ObjectUploads implements DueHandler {
             meta.put("description", upload.description());
         }
         meta.putObject("options").put("max_chunk_size", chunkBytes);
-        return meta.put("bucket", upload.bucket())
+        return meta.put("bucket", upload.bucket().name())
                 .put("nuid", chunks.nuid())
                 .put("size", written.size())
                 .put("mtime", clock.instant().toString())
@@ -240,8 +244,7 @@ class ObjectUploads implements DueHandler {
         return String.join(
                 " ",
                 chunks.account(),
-                chunks.bucket(),
-                chunks.nuid(),
+                chunks.bucket().name(), chunks.nuid(),
                 Base64.getEncoder().encodeToString(name.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -253,10 +256,11 @@ class ObjectUploads implements DueHandler {
     @Override
     public void run(DueTasks.Task task) {
         String[] ref = task.ref().split(" ", 4);
-        ObjectChunks chunks = new ObjectChunks(ref[0], ref[1], ref[2]);
         String name = new String(Base64.getDecoder().decode(ref[3]), StandardCharsets.UTF_8);
         try {
-            boolean used = items.find(chunks.account(), chunks.bucket(), name)
+            String stream = names.live(ref[0], StreamKind.OBJECT_BUCKET.stream(ref[1]));
+ObjectChunks chunks = new ObjectChunks(ref[0], new StoredBucket(stream, ref[1]), ref[2]);
+boolean used = items.find(chunks.account(), chunks.bucket(), name)
                     .filter(stored ->
                             stored.chunks(chunks.account(), chunks.bucket()).equals(chunks))
                     .isPresent();

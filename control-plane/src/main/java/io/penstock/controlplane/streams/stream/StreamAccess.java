@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 /** The way to a stream: rights first, then whether it is deleted, then what the broker says of it. */
 @ApplicationScoped
 public class StreamAccess {
+    private final StreamNames names;
     private final DefaultReplicas replicas;
     private final AccountAccess access;
     private final ProjectRepository projects;
@@ -49,7 +50,8 @@ public class StreamAccess {
             JetStream jetStream,
             AccountRegions regions,
             Tenancy tenancy,
-            RequestInfo request) {
+            RequestInfo request, StreamNames names) {
+        this.names = names;
         this.replicas = replicas;
         this.access = access;
         this.projects = projects;
@@ -105,7 +107,16 @@ public class StreamAccess {
         return find(account, stream, request.permission());
     }
 
-    /** Checks a permission other than the operation's. */
+    /** As {@link #find}, but after a failover it returns the stream that clients reach by this name. */
+public Found findLive(String account, String stream) {
+if (!names.canMove()) {
+return find(account, stream);
+}
+access.require(account);
+return find(account, names.live(account, checked(stream)));
+}
+
+/** Checks a permission other than the operation's. */
     public Found find(String account, String stream, Permission permission) {
         return find(account, stream, null, permission);
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import java.util.List;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -72,7 +73,7 @@ public class Trash implements DueHandler {
         ObjectNode saved = NODES.objectNode();
         saved.set("config", info.config());
         ObjectNode paused = saved.putObject("consumers");
-        for (ConsumerInfo consumer : jetStream.consumers(account, info.name())) {
+        for (ConsumerInfo consumer : delivering(account, info.name())) {
             paused.put(consumer.name(), consumer.pauseUntil().asText(""));
         }
         return saved;
@@ -126,7 +127,7 @@ public class Trash implements DueHandler {
     JsonNode open(StreamRecord record) {
         JsonNode saved = saved(record);
         JsonNode info = jetStream.call(record.account(), "STREAM.UPDATE." + record.name(), saved.path("config"));
-        for (ConsumerInfo consumer : jetStream.consumers(record.account(), record.name())) {
+        for (ConsumerInfo consumer : delivering(record.account(), record.name())) {
             String name = consumer.name();
             pause(
                     record.account(),
@@ -147,7 +148,11 @@ public class Trash implements DueHandler {
         due.remove(KIND, account + "/" + name);
     }
 
-    private void pause(String account, String stream, String consumer, String until) {
+    private List<ConsumerInfo> delivering(String account, String stream) {
+return jetStream.consumers(account, stream).stream().filter(consumer -> !consumer.json().path("standby").asBoolean()).toList();
+}
+
+private void pause(String account, String stream, String consumer, String until) {
         ObjectNode body = NODES.objectNode();
         if (!until.isEmpty()) {
             body.put("pause_until", until);

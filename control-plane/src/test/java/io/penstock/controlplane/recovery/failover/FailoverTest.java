@@ -3,6 +3,8 @@ package io.penstock.controlplane.recovery.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,14 +29,38 @@ class FailoverTest {
                 {'config':{'name':'ORDERS','subjects':['o.>'],'max_bytes':9,'num_replicas':3,'discard':'new',
                  'metadata':{'a':'b'},'placement':{'tags':['az:a']}},'cluster':{'name':'east'}}""");
 
-        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null)).isEqualTo(json("""
+        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null, false)).isEqualTo(json("""
                 {'name':'ORDERS_WEST','max_bytes':9,'num_replicas':3,'discard':'new','mirror':{'name':'ORDERS'},
                  'placement':{'cluster':'west'}}"""));
-        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "east", null))
+        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "east", null, false))
                 .hasMessageContaining("choose another region");
     }
 
-    @ParameterizedTest
+    @Test
+void aFailoverMirrorOfAPromotedBucketKeepsItsMetadataButNotItsNames() throws JsonProcessingException {
+StreamInfo origin = new StreamInfo(json("""
+                {'config':{'name':'KV_a_WEST','metadata':{'team':'red','_nats.ver':'2',
+                 'penstock.promotion':'KV_a/1','penstock.former_names':'KV_a'}}}"""));
+
+assertThat(MirrorForm.of(origin, "east", null, true)).isEqualTo(json("""
+                {'name':'KV_a_EAST','mirror':{'name':'KV_a_WEST'},'placement':{'cluster':'east'},
+                 'metadata':{'team':'red','penstock.failover':'true','penstock.bucket_stream':'KV_a'}}"""));
+assertThatThrownBy(() -> MirrorForm.of(origin, "east", "a", true)).hasMessageContaining("needs KV_");
+}
+
+@Test
+void aNameIsServedByThePromotedMirrorAndNotByTheStreamThatHasIt() throws JsonProcessingException {
+StreamInfo promoted = new StreamInfo(json("{'config':{'name':'B','metadata':{'penstock.former_names':'A'}}}"));
+StreamInfo unaware = new StreamInfo(json("{'config':{'name':'A'}}"));
+StreamInfo superseded = new StreamInfo(json("{'config':{'name':'A'},'superseded_by':{}}"));
+StreamInfo wayBack = new StreamInfo(json("{'config':{'name':'A','mirror':{'name':'B'}}}"));
+
+assertThat(new LiveStreams(List.of(promoted, unaware)).serving("A")).contains(promoted);
+assertThat(new LiveStreams(List.of(superseded, wayBack)).serving("A")).isEmpty();
+assertThat(new LiveStreams(List.of(unaware)).serving("A")).contains(unaware);
+}
+
+@ParameterizedTest
     @ValueSource(
             strings = {
                 "'name':'KV_a'",
@@ -46,7 +72,7 @@ class FailoverTest {
     void whatAMirrorCannotStandInForIsRefused(String config) throws JsonProcessingException {
         JsonNode origin = json("{'config':{" + config + "}}");
 
-        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null))
+        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null, false))
                 .hasMessageContaining("mirror");
     }
 

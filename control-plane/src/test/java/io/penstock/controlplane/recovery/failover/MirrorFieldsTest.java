@@ -25,7 +25,7 @@ class MirrorFieldsTest {
                 .deepCopy();
         metadata.put("penstock.promotion", "1").put("_nats.ver", "2.15.3");
 
-        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null).get("metadata"))
+        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null, false).get("metadata"))
                 .isEqualTo(kept);
     }
 
@@ -37,10 +37,10 @@ class MirrorFieldsTest {
         origin.putObject("config").put("name", "S").set(field, value);
 
         if (expected.equals("refused")) {
-            assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null))
+            assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null, false))
                     .hasMessageContaining("mirror");
         } else {
-            ObjectNode mirror = MirrorForm.of(new StreamInfo(origin), "west", null);
+            ObjectNode mirror = MirrorForm.of(new StreamInfo(origin), "west", null, false);
             assertThat(value.equals(mirror.get(field)) ? "kept" : "-").as(field).isEqualTo(expected);
         }
     }

@@ -1,0 +1,47 @@
+package io.penstock.controlplane.streams.stream;
+
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import java.util.Set;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.clients.broker.JetStream;
+import jakarta.enterprise.context.ApplicationScoped;
+
+/** Follows a stream's name across failovers. The broker does that for clients, but not for management connections. */
+@ApplicationScoped
+public class StreamNames {
+    private static final Set<ErrorCode> ABSENT = Set.of(ErrorCode.NOT_FOUND, ErrorCode.UNAVAILABLE, ErrorCode.BROKER_TIMEOUT);
+
+    private final JetStream jetStream;
+    private final Regions regions;
+
+    StreamNames(JetStream jetStream, Regions regions) {
+        this.jetStream = jetStream;
+        this.regions = regions;
+    }
+
+    boolean canMove() {
+        return regions.several();
+    }
+
+    /** The stream that has taken this name over, or else the name itself. Checks no rights. */
+    public String live(String account, String name) {
+        if (!canMove() || servesItself(account, name)) {
+            return name;
+        }
+        return new LiveStreams(jetStream.streamsAsKnown(account, null)).serving(name).map(StreamInfo::name).orElse(name);
+    }
+
+    private boolean servesItself(String account, String name) {
+        try {
+            StreamInfo info = jetStream.streamAsKnown(account, name);
+            return !info.isSuperseded() && !info.isMirror();
+        } catch (ProblemException refused) {
+            if (ABSENT.contains(refused.code())) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+}
