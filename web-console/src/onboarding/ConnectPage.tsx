@@ -81,14 +81,14 @@ export function ConnectPage() {
   const [act, setAct] = useState<Act>('publish');
 
   const user = userName ?? active[0]?.name ?? '';
-  const streamList = (streams.data?.data ?? []).filter((entry) => !keepsBucket(entry));
+  const streamList = (streams.data?.data ?? []).filter((entry) => !keepsBucket(entry) && !entry.superseded_by);
   const stream = streamName ?? '';
   const chosen = streamList.find((entry) => entry.name === stream);
 
   if (info.isPending) return <Loading what="the addresses of your account" rows={3} />;
   if (!info.data) return <ErrorPanel page what="The addresses could not be read" error={asApiError(info.error)} onRetry={() => void info.refetch()} />;
   const regions = info.data.regions;
-  const region = regions.find(({ name }) => name === regionName) ?? regions[0];
+  const region = regions.find(({ name }) => name === regionName) ?? regions.find(({ client_urls: urls }) => urls[0] === info.data.client_urls[0]);
   const addresses = region ?? info.data;
   const url = addresses.client_urls[0] ?? '';
 

@@ -36,7 +36,7 @@ const TITLE: Record<Step, string> = {
   stream_created: 'Create a stream',
   published: 'First message kept',
 };
-const HELLO = { ...EMPTY_STREAM, name: 'HELLO', subjects: ['hello.>'], maxBytes: '50', maxBytesUnit: 'MB' as const };
+const HELLO = { ...EMPTY_STREAM, name: 'HELLO', subjects: ['hello.>'], maxBytes: '50', maxBytesUnit: 'MiB' as const };
 
 function Node({ state }: { state: 'done' | 'now' | 'later' }) {
   if (state === 'done') {

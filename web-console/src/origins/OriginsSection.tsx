@@ -2,11 +2,13 @@ import { Table } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useStreamOffers } from './api';
+import { useStream } from '../api/queries';
 import type { KvBucket, SourceStatus, Stream } from '../api/types';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
 import { filtersFrom, lagWords, originFinding, originsOf, stallWords } from './origin-words';
 import { useOpenRegions } from '../regions/api';
+import { RegionNotes } from '../regions/RegionNotes';
 import { StreamRegion } from '../regions/StreamRegion';
 import { TakeOverDialog } from '../regions/TakeOverDialog';
 import { Button } from '../ui/Button';
@@ -19,10 +21,34 @@ const FIRST_SHOWN = 10;
 
 /** Where a stream's messages come from and are copied to: its region, and its origins. */
 export function OriginsSection({ of }: { of: Stream | KvBucket }) {
+  if ('history' in of) return <BucketRegion bucket={of as KvBucket}><Origins of={of} /></BucketRegion>;
   return (
     <>
-      {'history' in of ? null : <StreamRegion stream={of} />}
+      <StreamRegion stream={of} />
       <Origins of={of} />
+    </>
+  );
+}
+
+interface BucketProps {
+  bucket: Pick<KvBucket, 'account_id' | 'stream_name'>;
+  /** The bucket's origins, unless it is a failover mirror. */
+  children?: React.ReactNode;
+}
+
+/** A bucket is mirrored to another region and promoted through its stream. */
+export function BucketRegion(props: BucketProps): React.ReactNode {
+  return useOpenRegions(props.bucket.account_id).length > 1 ? <BucketStream {...props} /> : props.children;
+}
+
+function BucketStream({ bucket, children }: BucketProps): React.ReactNode {
+  const stream = useStream(bucket.account_id, bucket.stream_name).data;
+  if (!stream) return null;
+  return (
+    <>
+      <RegionNotes stream={stream} />
+      <StreamRegion stream={stream} />
+      {stream.failover ? <Origins of={stream} /> : children}
     </>
   );
 }

@@ -10,14 +10,16 @@ interface Props {
   origin: Stream;
   /** The account's other regions; at least one. */
   regions: readonly string[];
-  onClose: () => void;
+  /** The name that the stream had before a failover, if that is free again. */
+suggested: string | undefined;
+onClose: () => void;
 }
 
-export function MirrorDialog({ origin, regions, onClose }: Props): React.ReactElement {
+export function MirrorDialog({ origin, regions, suggested, onClose }: Props): React.ReactElement {
   const [region, setRegion] = useState(regions[0] ?? '');
   const [typed, setTyped] = useState<string | null>(null);
   const create = useCreateMirror(origin);
-  const name = typed ?? `${origin.name}_${region.toUpperCase()}`;
+  const name = typed ?? suggested ?? `${origin.former_names?.[0] ?? origin.name}_${region.toUpperCase()}`;
   const finish = (): void => {
     noteDone(`Mirror ${name} created in ${region}.`);
     onClose();
@@ -27,11 +29,11 @@ export function MirrorDialog({ origin, regions, onClose }: Props): React.ReactEl
       opened
       onClose={onClose}
       title="Mirror to another region"
-      lead={`The mirror gets the limits and replicas of ${origin.name}, and copies its ${bytes(origin.state.bytes)} and all that follows. It counts as storage like any stream.`}
+      lead={`The mirror gets the limits and replicas of ${origin.name}. It copies its ${bytes(origin.state.bytes)}, all that follows, and its durable consumers with their positions. The copies count towards the account’s limits.`}
       act="Create mirror"
       blocked={name ? null : 'It needs a name.'}
       call={create.call}
-      onSubmit={() => create.mutate({ region, name }, { onSuccess: finish })}
+      onSubmit={() => create.mutate({ region, name: name.trim(), failover: true }, { onSuccess: finish })}
     >
       <SelectField
         label="Region"
@@ -45,7 +47,7 @@ export function MirrorDialog({ origin, regions, onClose }: Props): React.ReactEl
         mono
         value={name}
         onChange={setTyped}
-        help="It keeps this name when it is promoted. Publishers then need no change; consumers must be made on it."
+        help={`Once promoted it also answers to ${origin.name}, so clients need no change.`}
         error={create.call.error?.fieldReasons.name}
       />
     </FormDialog>

@@ -1,3 +1,4 @@
+import { useEffect, useRef } from 'react';
 import { useHere } from '../frame/here';
 import { Locked, SelectField } from '../ui/FormFields';
 import { useOpenRegions, useRegions } from './api';
@@ -14,13 +15,21 @@ interface Props {
 export function RegionField({ value, onChange, editing, error }: Props): React.ReactElement | null {
   const [home, ...others] = useOpenRegions(useHere().account.id);
   const regions = useRegions();
+  const isDown = (name?: string): boolean => regions.some((one) => one.name === name && one.state === 'down');
+  const substitute = !editing && value === '' && isDown(home) ? others.find((name) => !isDown(name)) : undefined;
+  const suggested = useRef(false);
+  useEffect(() => {
+    if (substitute === undefined || suggested.current) return;
+    suggested.current = true;
+    onChange(substitute);
+  }, [substitute, onChange]);
   if (home === undefined || (others.length === 0 && !error)) return null;
   if (editing) {
     const why = 'Fixed. To move a stream, mirror it to the other region and promote the mirror.';
     return <Locked label="Region" value={value || 'where it was made'} why={why} />;
   }
   const label = (name: string): string =>
-    regions.some((one) => one.name === name && one.state === 'down') ? `${name}, unreachable` : name;
+    isDown(name) ? `${name}, unreachable` : name;
   return (
     <SelectField
       label="Region"

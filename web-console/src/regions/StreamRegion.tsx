@@ -2,71 +2,63 @@ import { useState } from 'react';
 import { useStreams } from '../api/queries';
 import type { Stream } from '../api/types';
 import { useDenied } from '../frame/permissions';
-import { keepsBucket } from '../lib/stream-words';
+import { plural } from '../lib/format';
+import { Ago } from '../ui/Ago';
 import { Button } from '../ui/Button';
+import { FormDialog } from '../ui/FormDialog';
 import { Section } from '../ui/Page';
-import { Note } from '../ui/states';
-import { useOpenRegions } from './api';
+import { useEnableFailover, useOpenRegions } from './api';
+import { CopyFailures } from './CopiedConsumers';
 import { MirrorDialog } from './MirrorDialog';
-import { NameConflict } from './NameConflict';
 import { StreamLinks } from './RegionOverview';
 
-/** A stream's region, its mirrors in others, and its conflicts. An account in one region shows nothing. */
+/** A stream's region and its mirrors in others. An account in one region shows nothing. */
 export function StreamRegion({ stream }: { stream: Stream }): React.ReactElement | null {
   const open = useOpenRegions(stream.account_id);
   if (open.length < 2 || !stream.region) return null;
-  const account = stream.account_id;
-  const conflicts = stream.conflicts ?? [];
-  const namesakes = conflicts.filter(({ kind }) => kind === 'name').map(({ region }) => region);
-  const overlaps = conflicts.filter((other) => other.kind === 'subjects' && other.stream !== stream.name);
-  return (
-    <>
-      {namesakes.length ? <NameConflict stream={stream} regions={[stream.region, ...namesakes].sort()} /> : null}
-      {overlaps.length ? (
-        <Note tone="fault" title="A stream in another region has some of the same subjects.">
-          Each takes what is published in its own region. Remove the shared subjects from this one or from:
-          <StreamLinks account={account} names={overlaps.map((other) => other.stream)} />
-        </Note>
-      ) : null}
-      {stream.superseded_by ? (
-        <Note tone="held" title={`A promoted mirror in ${stream.superseded_by.region} has taken over its subjects.`}>
-          This stream takes no new messages. It keeps its own, including those that the mirror had not copied. New ones
-          go to:
-          <StreamLinks account={account} names={[stream.superseded_by.stream]} />
-        </Note>
-      ) : null}
-      <Mirrors stream={stream} others={open.filter((region) => region !== stream.region)} />
-    </>
-  );
+  return <Mirrors stream={stream} others={open.filter((region) => region !== stream.region)} />;
 }
 
 function whyNoMirror(stream: Stream): string | null {
-  if (stream.mirror) return 'It is a mirror itself.';
-  if (keepsBucket(stream)) return 'Clients find a bucket by its name, so a mirror could not stand in for it.';
-  return stream.retention === 'limits' ? null : 'A mirror does not learn of acknowledgements.';
+  if (stream.superseded_by) return `Mirror ${stream.superseded_by.stream} instead.`;
+  return stream.allow_msg_counter ? 'The mirror of a counter stream could not be promoted.' : null;
 }
 
 function Mirrors({ stream, others }: { stream: Stream; others: readonly string[] }): React.ReactElement {
   const [asked, setAsked] = useState(false);
   const denied = useDenied('streams:write');
   const list = useStreams(stream.account_id).data;
-  const mirrors = (list?.data ?? [])
-    .filter(({ mirror, region }) => mirror?.name === stream.name && !mirror.external && region !== stream.region)
-    .map(({ name }) => name);
+  const elsewhere = (list?.data ?? []).filter(({ region }) => region !== stream.region);
+  const mirrors = elsewhere.filter(({ mirror }) => mirror?.name === stream.name && !mirror.external).map(({ name }) => name);
   const complete = list && !list.missing_regions && !list.page.next;
+  const aliases = stream.superseded_by ? [] : (stream.former_names ?? []).filter((name) => name !== stream.name);
+  const [first] = aliases;
+  const wayBack = complete && first === stream.former_names?.[0] && !list.data.some(({ name }) => name === first);
+  const plainMirror =
+    !stream.failover && !stream.mirror?.external && elsewhere.some(({ name }) => name === stream.mirror?.name);
   const button = (
     <Button blocked={denied ?? whyNoMirror(stream)} onClick={() => setAsked(true)}>
-      Mirror to another region
+      {stream.mirror ? 'Turn on failover' : 'Mirror to another region'}
     </Button>
   );
+  const close = (): void => setAsked(false);
   return (
-    <Section title="Region" end={button}>
+    <Section title="Region" end={!stream.mirror || plainMirror ? button : null}>
+      <CopyFailures mirror={stream} />
       <dl className="pairs">
         <dt>Stored in</dt>
         <dd className="mono">{stream.region}</dd>
-        <dt>Mirrors elsewhere</dt>
+        {aliases.length ? (
+          <>
+            <dt>Also answers to</dt>
+            <dd className="mono break">{aliases.join(', ')}</dd>
+          </>
+        ) : null}
+        <dt>{stream.mirror ? 'Failover' : 'Mirrors elsewhere'}</dt>
         <dd>
-          {mirrors.length ? (
+          {stream.mirror ? (
+            <Copying failover={stream.failover} />
+          ) : mirrors.length ? (
             <StreamLinks account={stream.account_id} names={mirrors} />
           ) : complete ? (
             'none'
@@ -75,7 +67,40 @@ function Mirrors({ stream, others }: { stream: Stream; others: readonly string[]
           )}
         </dd>
       </dl>
-      {asked ? <MirrorDialog origin={stream} regions={others} onClose={() => setAsked(false)} /> : null}
+      {!asked ? null : stream.mirror ? (
+        <FailoverDialog mirror={stream} onClose={close} />
+      ) : (
+        <MirrorDialog origin={stream} regions={others} suggested={wayBack ? first : undefined} onClose={close} />
+      )}
     </Section>
+  );
+}
+
+function Copying({ failover }: { failover: Stream['failover'] }): React.ReactNode {
+  if (!failover) return 'off: only messages are copied';
+  return (
+    <>
+      {plural(failover.consumers, 'consumer')} copied {failover.copied_at ? <Ago time={failover.copied_at} /> : null}
+      {failover.error ? <div className="small ink2 break">Not copying now: {failover.error}</div> : null}
+    </>
+  );
+}
+
+function FailoverDialog({ mirror, onClose }: { mirror: Stream; onClose: () => void }): React.ReactElement {
+  const enable = useEnableFailover(mirror);
+  return (
+    <FormDialog
+      opened
+      onClose={onClose}
+      title="Turn on failover"
+      act="Turn on"
+      call={enable.call}
+      onSubmit={() => enable.mutate(undefined, { onSuccess: onClose })}
+    >
+      <p>
+        The mirror also copies the durable consumers of {mirror.mirror?.name}, and takes over that name when it is
+        promoted. The copies count towards the account’s limit. Failover cannot be turned off again.
+      </p>
+    </FormDialog>
   );
 }

@@ -9,12 +9,18 @@ import { ErrorLine } from '../ui/ErrorPanel';
 import { Field } from '../ui/Field';
 import { Note } from '../ui/states';
 import { type MirrorOrigin, useMirrorOrigin, useTakeOver } from './api';
+import { CopiedConsumers } from './CopiedConsumers';
 
 const TITLES: Record<MirrorOrigin['state'], string> = {
   reachable: 'The mirror is behind.',
   unreachable: 'The origin may hold messages that the mirror lacks.',
   deleted: 'The origin is deleted.',
 };
+
+const WITH_FAILOVER =
+  'It takes over the origin’s name, subjects, sources, consumers with their dead-letter settings, schema bindings, snapshot schedule, connectors and alert rules. Work of the last seconds may be delivered again.';
+const WITHOUT_FAILOVER =
+  'It takes over the origin’s subjects and schema bindings. Failover is off, so the name, consumers, snapshot schedule, connectors and alert rules stay with the origin.';
 
 function impactOf(origin: MirrorOrigin | undefined): ImpactRow[] {
   if (!origin) return [{ what: 'Messages behind', figure: 'asking the origin' }];
@@ -38,14 +44,15 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
       act="Promote mirror"
       name={mirror.name}
       impact={impactOf(origin.data)}
-      consequence="It stops copying and takes over the origin’s subjects. The origin keeps its messages and takes no more. Consumers are not copied, and it cannot become a mirror again."
+      consequence={`${mirror.failover ? WITH_FAILOVER : WITHOUT_FAILOVER} The origin keeps its messages and takes no more. A promotion cannot be undone.`}
       onConfirm={async () => {
         const left = (await takeOver.mutateAsync(subjects)).origin;
         const behind = left?.state === 'reachable' ? left.warning : null;
         noteDone([`Mirror ${mirror.name} promoted.`, behind].filter(Boolean).join(' '));
       }}
     >
-      {origin.data?.warning ? (
+      {mirror.failover ? <CopiedConsumers mirror={mirror} /> : null}
+{origin.data?.warning ? (
         <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
           {origin.data.warning}
         </Note>

@@ -10,7 +10,7 @@ export type Region = Schemas['Region'];
 export type MirrorOrigin = Schemas['MirrorOrigin'];
 export type RegionChange = Pick<Schemas['AccountPatch'], 'home_region' | 'regions'>;
 
-const STREAMS = ['streams', 'stream', 'stream-summaries', 'cluster', 'account'];
+const STREAMS = ['streams', 'stream', 'stream-summaries', 'consumers', 'kv', 'objects', 'cluster', 'account'];
 const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
 const STREAM_PATH = '/v1/accounts/{account}/streams/{stream}';
 const MIRROR_PATH = '/v1/accounts/{account}/streams/{mirror}';
@@ -51,6 +51,18 @@ export function useCreateMirror(origin: Stream) {
     changes: STREAMS,
     send: (mirror: Schemas['RegionMirrorCreate'], header) =>
       api.POST(`${STREAM_PATH}/actions/mirror`, { params: { path: pathOf(origin), header }, body: mirror }),
+  });
+}
+
+export function useEnableFailover(mirror: Stream) {
+  return useWrite({
+    changes: STREAMS,
+    send: () =>
+      api.PATCH(STREAM_PATH, {
+        params: { path: pathOf(mirror), header: { 'If-Match': mirror.etag } },
+        body: { metadata: { 'penstock.failover': 'true' } },
+        headers: MERGE_PATCH,
+      }),
   });
 }
 
