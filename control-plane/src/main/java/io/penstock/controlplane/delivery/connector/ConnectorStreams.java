@@ -1,5 +1,7 @@
 package io.penstock.controlplane.delivery.connector;
 
+import io.penstock.controlplane.streams.stream.LiveStreams;
+import io.penstock.controlplane.streams.stream.StreamNames;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorConsumer;
@@ -23,11 +25,13 @@ import java.util.stream.Stream;
 class ConnectorStreams {
     private static final String TEMPORARY = "-reset";
 
+    private final StreamNames streamNames;
     private final StreamAccess streams;
     private final JetStream jetStream;
     private final Regions regions;
 
-    ConnectorStreams(StreamAccess streams, JetStream jetStream, Regions regions) {
+    ConnectorStreams(StreamAccess streams, JetStream jetStream, Regions regions, StreamNames streamNames) {
+        this.streamNames = streamNames;
         this.streams = streams;
         this.jetStream = jetStream;
         this.regions = regions;
@@ -46,7 +50,7 @@ class ConnectorStreams {
                         || !jetStream.streamNames(account, deadLetters).isEmpty(),
                 "dead_letter_subject",
                 "no stream stores " + deadLetters + "; create one first");
-        StreamAccess.Found stream = JetStream.ifThere(() -> streams.find(account, definition.stream()))
+        StreamAccess.Found stream = JetStream.ifThere(() -> streams.findLive(account, definition.stream()))
                 .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
         if (definition.type().inbound()) {
             Fields.check(!stream.info().isMirror(), "stream", "a mirror takes no published messages");
@@ -89,7 +93,7 @@ class ConnectorStreams {
     /** A new or updated consumer inherits its stream's inactive threshold, so a pause would delete its position. */
     void requireLastingConsumers(String account, Definition definition) {
         if (!definition.type().inbound()) {
-            StreamInfo info = streams.find(account, definition.stream()).info();
+            StreamInfo info = streams.findLive(account, definition.stream()).info();
             Fields.check(
                     info.config().at("/consumer_limits/inactive_threshold").asLong() == 0,
                     "stream",
@@ -131,7 +135,11 @@ class ConnectorStreams {
                 > 0;
     }
 
-    void createConsumer(String account, String id, Definition definition, boolean dryRun) {
+    LiveStreams live(String account, Definition definition) {
+return new LiveStreams(regions.several() ? List.of(streams.findLive(account, definition.stream()).info()) : List.of());
+}
+
+void createConsumer(String account, String id, Definition definition, boolean dryRun) {
         if (!definition.type().inbound()) {
             put(account, definition.stream(), ConnectorConsumer.config(id, definition), "create", dryRun);
         }
@@ -146,7 +154,7 @@ class ConnectorStreams {
             return;
         }
         String stream = definition.stream();
-        StreamInfo info = streams.find(account, stream).info();
+        StreamInfo info = streams.findLive(account, stream).info();
         if (definition.start() == Definition.Start.ALL && info.retention().equals("interest")) {
             put(account, stream, ConnectorConsumer.config(id + TEMPORARY, definition), "", /* dryRun= */ false);
         }
@@ -164,7 +172,7 @@ class ConnectorStreams {
         if (definition.type().inbound()) {
             return;
         }
-        JetStream.ifThere(() -> jetStream.consumer(account, definition.stream(), ConnectorNames.consumer(id)))
+        JetStream.ifThere(() -> jetStream.consumer(account, streamNames.live(account, definition.stream()), ConnectorNames.consumer(id)))
                 .ifPresent(info -> {
                     ObjectNode unfiltered = info.config()
                             .<ObjectNode>deepCopy()
@@ -186,11 +194,12 @@ class ConnectorStreams {
 
     private void delete(String account, String id, String stream) {
         var _ = JetStream.ifThere(
-                () -> jetStream.delete(account, "CONSUMER.DELETE." + stream + "." + ConnectorNames.consumer(id)));
+                () -> jetStream.delete(account, "CONSUMER.DELETE." + streamNames.live(account, stream) + "." + ConnectorNames.consumer(id)));
     }
 
     /** If the account or the stream limits {@code max_ack_pending} to less, the broker chooses a value that fits. */
-    private void put(String account, String stream, ObjectNode config, String action, boolean dryRun) {
+    private void put(String account, String named, ObjectNode config, String action, boolean dryRun) {
+String stream = streamNames.live(account, named);
         try {
             send(account, stream, config, action, dryRun);
         } catch (ProblemException refused) {

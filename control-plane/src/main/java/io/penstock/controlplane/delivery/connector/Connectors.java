@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.connector;
 
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
@@ -39,6 +40,7 @@ class Connectors {
     /** The time that a worker gets to stop in an orderly way before its NATS user is revoked. */
     private static final Duration REVOKE_AFTER = Duration.ofSeconds(20);
 
+    private final ConnectorMoves moves;
     private final Caller caller;
     private final AccountAccess access;
     private final ConnectorRows rows;
@@ -58,7 +60,8 @@ class Connectors {
             AccountService accountService,
             Commands commands,
             Secrets secrets,
-            Ids ids) {
+            Ids ids, ConnectorMoves moves) {
+        this.moves = moves;
         this.caller = caller;
         this.access = access;
         this.rows = rows;
@@ -117,7 +120,12 @@ class Connectors {
         Settings settings = sealed(account, id, new Draft(draft.settings(), entered));
         prepareUndo(account, id, definition);
         streams.createConsumer(account, id, definition, /* dryRun= */ false);
-        return commit(account, scope -> new Created(rows.insert(scope, account, id, region, settings), generated));
+        LiveStreams live = streams.live(account, definition);
+return commit(account, scope -> {
+rows.insert(scope, account, id, region, settings);
+moves.follow(new LiveStreams.Seen(scope, account, live));
+return new Created(rows.get(scope, account, id), generated);
+});
     }
 
     private DryRun tryUpdate(ConnectorRow row, Draft draft) {

@@ -28,7 +28,10 @@ class Leases {
     /** The default region, {@code ?3}, also serves connectors whose region is no longer among {@code ?2}. */
     private static final String IN_REGION = "(case when c.region = any (?2) then c.region else ?3 end) = ?1";
 
-    private final Sql sql;
+    /** A worker is a NATS client, and knows a stream that has failed over by its first name. */
+private static final String WORKER_DEFINITION = "coalesce(cast(jsonb_set(cast(definition as jsonb), array['stream'], to_jsonb(first_stream)) as text), definition) as definition";
+
+private final Sql sql;
     private final Regions regions;
 
     Leases(Sql sql, Regions regions) {
@@ -107,10 +110,10 @@ class Leases {
     /** New leases first. Old ones are registered again, in case account-service was restored from a backup. */
     List<Unregistered> unregistered(String worker) {
         return sql.list("""
-                select account_id, id, epoch, secrets, definition from connector where worker = ? and (registered_at is null
+                select account_id, id, epoch, secrets, %s from connector where worker = ? and (registered_at is null
                   or registered_at < now() - case when state = 'RUNNING' then interval '30 minutes' else interval '1 minute' end)
                 order by registered_at nulls first, row_number() over (partition by account_id order by id)
-                """, row -> lease(row, worker, /* test= */ false), worker);
+                """.formatted(WORKER_DEFINITION), row -> lease(row, worker, /* test= */ false), worker);
     }
 
     /** Takes the region's waiting tests. An organisation runs one at a time, so it cannot occupy all spare runners. */
@@ -147,7 +150,7 @@ class Leases {
 
     List<Assignment> assignments(String worker) {
         return sql.list(
-                "select id, account_id, epoch, resets, since, definition, positions from connector where worker = ? and registered_at is not null order by id",
+                "select id, account_id, epoch, resets, since, " + WORKER_DEFINITION + ", positions from connector where worker = ? and registered_at is not null order by id",
                 row -> new Assignment(
                         row.getString(1),
                         row.getString(2),
