@@ -86,7 +86,6 @@ export function useConnectInfo(account: string) {
   return useQuery({
     queryKey: ['connect-info', account],
     queryFn: async () => body(await api.GET('/v1/accounts/{account}/connect-info', { params: { path: { account } } })),
-    staleTime: 300_000,
   });
 }
 

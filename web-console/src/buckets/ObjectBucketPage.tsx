@@ -26,6 +26,7 @@ import { ShortKey } from '../ui/ShortKey';
 import { Empty, NoMatch } from '../ui/states';
 import { Exact } from '../ui/Tip';
 import { useTableKeys } from '../ui/use-table-keys';
+import { BucketRegion } from '../origins/OriginsSection';
 import { BucketHead } from './BucketHead';
 import { isMissing, NoBucket } from './NoBucket';
 import { ObjectUpload } from './ObjectUpload';
@@ -62,6 +63,7 @@ export function ObjectBucketPage() {
       {(data) => (
         <>
           <BucketHead account={account} kind="object" bucket={data} blocked={noBucket} />
+          <BucketRegion bucket={data} />
           <div className="toolbar">
             <span className="input quiet fill" style={{ width: 280 }}>
               <input ref={filter} aria-label="Filter by name" placeholder="Filter by name" value={q} onChange={(event) => find(event.target.value)} />

@@ -5,9 +5,10 @@ import { big, bytes, count } from './format';
 import { subjectsOverlap } from './subject';
 
 /** True for the stream that keeps a KV or object bucket, which is listed with the buckets. */
-export function keepsBucket({ name, subjects, mirror }: Pick<Stream, 'name' | 'subjects' | 'mirror'>): boolean {
-  if (name.startsWith('KV_')) return Boolean(mirror) || subjects.includes(`$KV.${name.slice(3)}.>`);
-  return name.startsWith('OBJ_') && subjects.includes(`$O.${name.slice(4)}.M.>`);
+export function keepsBucket({ name, subjects, mirror, former_names: former }: Pick<Stream, 'name' | 'subjects' | 'mirror' | 'former_names'>): boolean {
+  const first = former?.[0] ?? name;
+  if (name.startsWith('KV_')) return Boolean(mirror) || subjects.includes(`$KV.${first.slice(3)}.>`);
+  return name.startsWith('OBJ_') && (Boolean(mirror) || subjects.includes(`$O.${first.slice(4)}.M.>`));
 }
 
 /** The KV bucket that a stream of this name would keep. */
@@ -16,7 +17,7 @@ export function bucketOf(stream: string): string | null {
 }
 
 export function streamTaking(subject: string, streams: readonly Stream[]): Stream | undefined {
-  return streams.find((stream) => !stream.mirror && stream.subjects.some((kept) => subjectsOverlap(kept, subject)));
+  return streams.find((stream) => !stream.mirror && !stream.superseded_by && stream.subjects.some((kept) => subjectsOverlap(kept, subject)));
 }
 
 /** "limits, 7 d", "work queue". */

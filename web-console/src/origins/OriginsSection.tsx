@@ -21,7 +21,12 @@ const FIRST_SHOWN = 10;
 
 /** Where a stream's messages come from and are copied to: its region, and its origins. */
 export function OriginsSection({ of }: { of: Stream | KvBucket }) {
-  if ('history' in of) return <BucketRegion bucket={of as KvBucket}><Origins of={of} /></BucketRegion>;
+  if ('history' in of)
+    return (
+      <BucketRegion bucket={of as KvBucket}>
+        <Origins of={of} />
+      </BucketRegion>
+    );
   return (
     <>
       <StreamRegion stream={of} />

@@ -59,7 +59,7 @@ it('creates a schedule and cancels another', async () => {
   await screen.findByText('Schedule remind.plan.invoice-7 cancelled.');
   await user.click(screen.getByText('Create schedule'));
   await user.type(await screen.findByLabelText('Subject of the schedule'), 'remind.plan.tick');
-  await user.type(screen.getByLabelText('Publishes on'), 'remind.tick');
+  await user.type(screen.getByLabelText('Target subject'), 'remind.tick');
   await user.click(screen.getByText('At an interval'));
   await user.type(screen.getByLabelText('Every'), '1,5 h{Enter}');
   await expect.poll(patterns).toEqual(['0 30 9 * * 1-5', '@every 90m']);

@@ -11,8 +11,8 @@ interface Props {
   /** The account's other regions; at least one. */
   regions: readonly string[];
   /** The name that the stream had before a failover, if that is free again. */
-suggested: string | undefined;
-onClose: () => void;
+  suggested: string | undefined;
+  onClose: () => void;
 }
 
 export function MirrorDialog({ origin, regions, suggested, onClose }: Props): React.ReactElement {

@@ -28,8 +28,7 @@ export function RegionField({ value, onChange, editing, error }: Props): React.R
     const why = 'Fixed. To move a stream, mirror it to the other region and promote the mirror.';
     return <Locked label="Region" value={value || 'where it was made'} why={why} />;
   }
-  const label = (name: string): string =>
-    isDown(name) ? `${name}, unreachable` : name;
+  const label = (name: string): string => (isDown(name) ? `${name}, unreachable` : name);
   return (
     <SelectField
       label="Region"

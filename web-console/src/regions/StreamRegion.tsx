@@ -29,7 +29,9 @@ function Mirrors({ stream, others }: { stream: Stream; others: readonly string[]
   const denied = useDenied('streams:write');
   const list = useStreams(stream.account_id).data;
   const elsewhere = (list?.data ?? []).filter(({ region }) => region !== stream.region);
-  const mirrors = elsewhere.filter(({ mirror }) => mirror?.name === stream.name && !mirror.external).map(({ name }) => name);
+  const mirrors = elsewhere
+    .filter(({ mirror }) => mirror?.name === stream.name && !mirror.external)
+    .map(({ name }) => name);
   const complete = list && !list.missing_regions && !list.page.next;
   const aliases = stream.superseded_by ? [] : (stream.former_names ?? []).filter((name) => name !== stream.name);
   const [first] = aliases;

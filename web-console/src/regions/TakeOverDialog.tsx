@@ -52,7 +52,7 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
       }}
     >
       {mirror.failover ? <CopiedConsumers mirror={mirror} /> : null}
-{origin.data?.warning ? (
+      {origin.data?.warning ? (
         <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
           {origin.data.warning}
         </Note>

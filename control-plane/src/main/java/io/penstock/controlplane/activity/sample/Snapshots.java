@@ -2,6 +2,7 @@ package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.web.Durations;
@@ -158,10 +159,10 @@ public final class Snapshots {
     /** A stream that only has the name of a bucket's stream is a plain one. */
     private static StreamKind kindOf(String name, StreamInfo info) {
         StreamKind kind = StreamKind.of(name);
-        String subject =
-                kind == StreamKind.KV_BUCKET ? "$KV." + kind.name(name) + ".>" : "$O." + kind.name(name) + ".M.>";
+        String bucket = kind.name(FailoverMetadata.bucketStream(info.config()));
+        String subject = kind == StreamKind.KV_BUCKET ? "$KV." + bucket + ".>" : "$O." + bucket + ".M.>";
         boolean keeps = info.subjects().contains(subject);
-        return keeps || (kind == StreamKind.KV_BUCKET && info.isMirror()) ? kind : StreamKind.STREAM;
+        return keeps || info.isMirror() ? kind : StreamKind.STREAM;
     }
 
     /** Null when a part is unknown. */

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.clients.broker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.web.Names;
 import java.util.List;
-import com.fasterxml.jackson.databind.JsonNode;
 
 /** What a stream's metadata says about failovers. Pure. */
 public final class FailoverMetadata {
@@ -27,7 +27,9 @@ public final class FailoverMetadata {
 
     /** The name from before the first failover. Acknowledgements and a bucket's subjects keep it. */
     public static String firstName(JsonNode config) {
-        return formerNames(config).stream().findFirst().orElse(config.path("name").asText());
+        return formerNames(config).stream()
+                .findFirst()
+                .orElse(config.path("name").asText());
     }
 
     /** As {@link #firstName}, but also for a bucket's mirror that is not promoted yet. */

@@ -152,18 +152,18 @@ public record StreamInfo(JsonNode json) {
     }
 
     public boolean isSuperseded() {
-return json.hasNonNull("superseded_by");
-}
+        return json.hasNonNull("superseded_by");
+    }
 
-public List<String> formerNames() {
-return FailoverMetadata.formerNames(config());
-}
+    public List<String> formerNames() {
+        return FailoverMetadata.formerNames(config());
+    }
 
-public String firstName() {
-return FailoverMetadata.firstName(config());
-}
+    public String firstName() {
+        return FailoverMetadata.firstName(config());
+    }
 
-public List<String> subjects() {
+    public List<String> subjects() {
         return config().path("subjects").valueStream().map(JsonNode::asText).toList();
     }
 

@@ -56,16 +56,16 @@ public final class Views {
             out.set("superseded_by", info.json().get("superseded_by"));
         }
         if (!info.formerNames().isEmpty()) {
-info.formerNames().forEach(out.putArray("former_names")::add);
-}
-if (info.json().get("failover") instanceof ObjectNode copying) {
-ObjectNode shown = out.putObject("failover");
-shown.put("consumers", copying.path("consumers").asInt());
-shown.set("copied_at", time(copying.path("copied_at")));
-shown.put("error", copying.path("error").textValue());
-copying.path("failed").forEach(shown.putArray("failed")::add);
-}
-out.put("deletion_protection", deletionProtection);
+            info.formerNames().forEach(out.putArray("former_names")::add);
+        }
+        if (info.json().get("failover") instanceof ObjectNode copying) {
+            ObjectNode shown = out.putObject("failover");
+            shown.put("consumers", copying.path("consumers").asInt());
+            shown.set("copied_at", time(copying.path("copied_at")));
+            shown.put("error", copying.path("error").textValue());
+            copying.path("failed").forEach(shown.putArray("failed")::add);
+        }
+        out.put("deletion_protection", deletionProtection);
         out.put("etag", etag(info, deletionProtection));
         return out;
     }
@@ -100,9 +100,9 @@ out.put("deletion_protection", deletionProtection);
                                 Durations.format(json.get("pause_remaining").asLong()))
                         : NODES.nullNode());
         out.put("push_bound", info.isPushBound());
-if (json.path("standby").asBoolean()) {
-out.put("standby", true);
-}
+        if (json.path("standby").asBoolean()) {
+            out.put("standby", true);
+        }
         out.putArray("priority_groups_state")
                 .addAll(json.path("priority_groups")
                         .valueStream()

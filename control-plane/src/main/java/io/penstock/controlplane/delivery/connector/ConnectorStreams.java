@@ -1,7 +1,5 @@
 package io.penstock.controlplane.delivery.connector;
 
-import io.penstock.controlplane.streams.stream.LiveStreams;
-import io.penstock.controlplane.streams.stream.StreamNames;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorConsumer;
@@ -13,7 +11,9 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.streams.stream.StreamNames;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -136,10 +136,13 @@ class ConnectorStreams {
     }
 
     LiveStreams live(String account, Definition definition) {
-return new LiveStreams(regions.several() ? List.of(streams.findLive(account, definition.stream()).info()) : List.of());
-}
+        return new LiveStreams(
+                regions.several()
+                        ? List.of(streams.findLive(account, definition.stream()).info())
+                        : List.of());
+    }
 
-void createConsumer(String account, String id, Definition definition, boolean dryRun) {
+    void createConsumer(String account, String id, Definition definition, boolean dryRun) {
         if (!definition.type().inbound()) {
             put(account, definition.stream(), ConnectorConsumer.config(id, definition), "create", dryRun);
         }
@@ -172,7 +175,8 @@ void createConsumer(String account, String id, Definition definition, boolean dr
         if (definition.type().inbound()) {
             return;
         }
-        JetStream.ifThere(() -> jetStream.consumer(account, streamNames.live(account, definition.stream()), ConnectorNames.consumer(id)))
+        JetStream.ifThere(() -> jetStream.consumer(
+                        account, streamNames.live(account, definition.stream()), ConnectorNames.consumer(id)))
                 .ifPresent(info -> {
                     ObjectNode unfiltered = info.config()
                             .<ObjectNode>deepCopy()
@@ -193,13 +197,13 @@ void createConsumer(String account, String id, Definition definition, boolean dr
     }
 
     private void delete(String account, String id, String stream) {
-        var _ = JetStream.ifThere(
-                () -> jetStream.delete(account, "CONSUMER.DELETE." + streamNames.live(account, stream) + "." + ConnectorNames.consumer(id)));
+        var _ = JetStream.ifThere(() -> jetStream.delete(
+                account, "CONSUMER.DELETE." + streamNames.live(account, stream) + "." + ConnectorNames.consumer(id)));
     }
 
     /** If the account or the stream limits {@code max_ack_pending} to less, the broker chooses a value that fits. */
     private void put(String account, String named, ObjectNode config, String action, boolean dryRun) {
-String stream = streamNames.live(account, named);
+        String stream = streamNames.live(account, named);
         try {
             send(account, stream, config, action, dryRun);
         } catch (ProblemException refused) {

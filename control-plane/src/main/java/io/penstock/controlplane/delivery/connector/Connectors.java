@@ -1,6 +1,5 @@
 package io.penstock.controlplane.delivery.connector;
 
-import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
@@ -16,6 +15,7 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.egress.WebhookSignature;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -60,7 +60,8 @@ class Connectors {
             AccountService accountService,
             Commands commands,
             Secrets secrets,
-            Ids ids, ConnectorMoves moves) {
+            Ids ids,
+            ConnectorMoves moves) {
         this.moves = moves;
         this.caller = caller;
         this.access = access;
@@ -121,11 +122,11 @@ class Connectors {
         prepareUndo(account, id, definition);
         streams.createConsumer(account, id, definition, /* dryRun= */ false);
         LiveStreams live = streams.live(account, definition);
-return commit(account, scope -> {
-rows.insert(scope, account, id, region, settings);
-moves.follow(new LiveStreams.Seen(scope, account, live));
-return new Created(rows.get(scope, account, id), generated);
-});
+        return commit(account, scope -> {
+            rows.insert(scope, account, id, region, settings);
+            moves.follow(new LiveStreams.Seen(scope, account, live));
+            return new Created(rows.get(scope, account, id), generated);
+        });
     }
 
     private DryRun tryUpdate(ConnectorRow row, Draft draft) {

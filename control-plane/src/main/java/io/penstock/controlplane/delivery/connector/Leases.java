@@ -29,9 +29,10 @@ class Leases {
     private static final String IN_REGION = "(case when c.region = any (?2) then c.region else ?3 end) = ?1";
 
     /** A worker is a NATS client, and knows a stream that has failed over by its first name. */
-private static final String WORKER_DEFINITION = "coalesce(cast(jsonb_set(cast(definition as jsonb), array['stream'], to_jsonb(first_stream)) as text), definition) as definition";
+    private static final String WORKER_DEFINITION =
+            "coalesce(cast(jsonb_set(cast(definition as jsonb), array['stream'], to_jsonb(first_stream)) as text), definition) as definition";
 
-private final Sql sql;
+    private final Sql sql;
     private final Regions regions;
 
     Leases(Sql sql, Regions regions) {
@@ -150,7 +151,8 @@ private final Sql sql;
 
     List<Assignment> assignments(String worker) {
         return sql.list(
-                "select id, account_id, epoch, resets, since, " + WORKER_DEFINITION + ", positions from connector where worker = ? and registered_at is not null order by id",
+                "select id, account_id, epoch, resets, since, " + WORKER_DEFINITION
+                        + ", positions from connector where worker = ? and registered_at is not null order by id",
                 row -> new Assignment(
                         row.getString(1),
                         row.getString(2),

@@ -12,6 +12,7 @@ import io.penstock.controlplane.monitoring.advisor.SampleIndex;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.advisor.Target;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,11 +55,17 @@ record Condition(
     }
 
     /** What one check saw. */
-    record Seen(SampleIndex sample, Map<String, Review.Entry> findings, long connectionLimit) {
+    record Seen(SampleIndex sample, Map<String, Review.Entry> findings, long connectionLimit, LiveStreams streams) {
         static Seen of(SampleIndex sample, List<Review.Entry> entries, long connectionLimit) {
             Map<String, Review.Entry> byKey = new LinkedHashMap<>();
             entries.forEach(entry -> byKey.put(subject(entry).key(), entry));
-            return new Seen(sample, byKey, connectionLimit);
+            return new Seen(
+                    sample,
+                    byKey,
+                    connectionLimit,
+                    new LiveStreams(sample.sample().streams().stream()
+                            .map(StreamSample::info)
+                            .toList()));
         }
     }
 
@@ -102,7 +109,7 @@ record Condition(
     }
 
     State state(Subject subject, Seen seen) {
-        if (!covers(subject)) {
+        if (!coversInAnyStream(subject) || (stream != null && !coversStream(subject.target(), seen))) {
             return new State.Ended(AlertEntity.Resolution.RULE_CHANGED);
         }
         Target target = subject.target();
@@ -128,7 +135,19 @@ record Condition(
         return Durations.parse(duration);
     }
 
+    /** A rule follows its stream's name across a failover. A stream that the sample lacks may be the one that has it. */
+    private boolean coversStream(Target target, Seen seen) {
+        return seen.streams()
+                .serving(stream)
+                .map(live -> live.name().equals(target.stream()))
+                .orElseGet(() -> stream.equals(target.stream()) || !target.isKnownIn(seen.sample()));
+    }
+
     boolean covers(Subject subject) {
+return coversInAnyStream(subject) && (stream == null || stream.equals(subject.target().stream()));
+}
+
+private boolean coversInAnyStream(Subject subject) {
         Target target = subject.target();
         boolean kind = metric != null
                 ? metric.code().equals(subject.kind())
@@ -136,7 +155,7 @@ record Condition(
                         .filter(one -> findings.isEmpty() || findings.contains(one))
                         .isPresent();
         return kind
-                && (stream == null || stream.equals(target.stream()))
+                
                 && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
     }
 

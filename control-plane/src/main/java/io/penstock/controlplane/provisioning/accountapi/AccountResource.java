@@ -8,6 +8,7 @@ import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.region.Region;
+import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -68,6 +69,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class AccountResource {
+    private final RegionHealth regionHealth;
     private final RequestInfo request;
     private final Caller caller;
     private final ProjectRepository projects;
@@ -105,7 +107,9 @@ public class AccountResource {
             CreationQueue creations,
             Regions regions,
             RegionChanges regionChanges,
-            @ConfigProperty(name = "penstock.tls-required", defaultValue = "false") boolean tlsRequired) {
+            @ConfigProperty(name = "penstock.tls-required", defaultValue = "false") boolean tlsRequired,
+            RegionHealth regionHealth) {
+        this.regionHealth = regionHealth;
         this.request = request;
         this.caller = caller;
         this.projects = projects;
@@ -300,7 +304,11 @@ public class AccountResource {
     /** Where clients connect. The URLs beside {@code regions} are those of the home region. */
     @Schema(description = "`client_urls`, `websocket_urls` and `mqtt_url` are those of the home region.")
     public record ConnectInfo(
-            @Doc(examples = "nats://127.0.0.1:4222") List<String> clientUrls,
+            @Doc(
+                    value = "Of the home region, or of another open region while the home is down.",
+                    examples = "nats://127.0.0.1:4222")
+            List<String> clientUrls,
+
             @Doc(examples = "ws://127.0.0.1:9222") List<String> websocketUrls,
 
             @Nullable @Doc(value = "Null when the service has no MQTT listener.", examples = "mqtt://127.0.0.1:1883")
@@ -462,10 +470,11 @@ public class AccountResource {
     public ConnectInfo connectInfo(@PathParam("account") String id) {
         AccountEntity row = caller.onResource(id, scope -> load(scope, id));
         List<Region> open = regions.open(row.homeRegion, row.otherRegions);
+        Region first = regionHealth.healthyFirst(open).getFirst();
         return new ConnectInfo(
-                open.getFirst().clientUrls(),
-                open.getFirst().websocketUrls(),
-                open.getFirst().mqttUrl().orElse(null),
+                first.clientUrls(),
+                first.websocketUrls(),
+                first.mqttUrl().orElse(null),
                 tlsRequired,
                 row.publicKey,
                 usage.serverVersion().orElse(null),

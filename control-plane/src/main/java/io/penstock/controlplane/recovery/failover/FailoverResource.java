@@ -1,6 +1,5 @@
 package io.penstock.controlplane.recovery.failover;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
@@ -15,7 +14,6 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamSetup;
-import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotBlank;
@@ -28,6 +26,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -58,8 +57,9 @@ public class FailoverResource {
             @Doc(value = "Default: the stream's first name, `_` and the region in upper case.", schema = "StreamName")
             String name,
 
-@Doc("Whether the mirror copies the stream's durable consumers with their positions, and takes over its name, snapshot schedule, connectors and alert rules when it is promoted. Default: true for buckets, work queues, interest streams and streams with `former_names`; otherwise false.")
-Boolean failover) {}
+            @Doc(
+                    "Whether the mirror copies the stream's durable consumers with their positions, and takes over its name, snapshot schedule, connectors and alert rules when it is promoted. Default: true for buckets, work queues, interest streams and streams with `former_names`; otherwise false.")
+            Boolean failover) {}
 
     /** As in the API document. */
     @Schema(input = true)
@@ -97,11 +97,14 @@ Boolean failover) {}
         RegionMirrorCreate form = body.read();
         Found origin = access.find(account, stream);
         String region = form.region().strip().toLowerCase(Locale.ROOT);
-        ObjectNode config = MirrorForm.of(origin.info(), region, form.name(), Objects.requireNonNullElse(form.failover(), MirrorForm.needsFailover(origin.info())));
+        ObjectNode config = MirrorForm.of(
+                origin.info(),
+                region,
+                form.name(),
+                Objects.requireNonNullElse(form.failover(), MirrorForm.needsFailover(origin.info())));
         access.requireOpen(account, region);
         StreamKind kind = StreamKind.of(origin.name());
-return commands.resumable(
-                        earlier -> StreamAccess.view(setup.create(account, kind, config, false, earlier)))
+        return commands.resumable(earlier -> StreamAccess.view(setup.create(account, kind, config, false, earlier)))
                 .plan(() -> StreamAccess.view(setup.create(account, kind, config, true, Optional.empty())))
                 .once(body)
                 .created(
@@ -128,7 +131,7 @@ return commands.resumable(
             summary = "Let a mirror take the place of its origin",
             description = "The mirror stops copying and takes over the subjects, also while the origin is "
                     + "unreachable. The origin keeps its messages and takes no more. "
-+ "A failover mirror also takes over its name and consumers. "
+                    + "A failover mirror also takes over its name and consumers. "
                     + "Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does "
                     + "not check `subjects`.",
             dryRun = true,

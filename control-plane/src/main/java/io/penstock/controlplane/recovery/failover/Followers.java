@@ -1,14 +1,14 @@
 package io.penstock.controlplane.recovery.failover;
 
-import org.jboss.logging.Logger;
-import jakarta.enterprise.event.Event;
-import java.util.List;
 import io.penstock.controlplane.clients.broker.StreamInfo;
-import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import java.util.List;
+import org.jboss.logging.Logger;
 
 /**
  * Moves snapshot schedules and connectors to the stream that serves their stream's name. Every sample repeats this, which
@@ -36,10 +36,11 @@ public class Followers {
             return;
         }
         try {
-            tenancy.worker(() -> locator.organizationOfAccount(account)).ifPresent(org -> tenancy.runAs(org, scope -> {
-                seen.fire(new LiveStreams.Seen(scope, account, new LiveStreams(streams)));
-                return null;
-            }));
+            tenancy.worker(() -> locator.organizationOfAccount(account))
+                    .ifPresent(org -> tenancy.runAs(org, scope -> {
+                        seen.fire(new LiveStreams.Seen(scope, account, new LiveStreams(streams)));
+                        return null;
+                    }));
         } catch (RuntimeException failed) {
             LOG.warnf(failed, "schedules and connectors of %s follow their streams at the next sample", account);
         }

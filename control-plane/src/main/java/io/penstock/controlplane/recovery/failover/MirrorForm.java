@@ -1,10 +1,10 @@
 package io.penstock.controlplane.recovery.failover;
 
-import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.support.problem.ErrorCode;
@@ -38,12 +38,14 @@ final class MirrorForm {
     private MirrorForm() {}
 
     /** Whether only a failover mirror can stand in for this stream. */
-static boolean needsFailover(StreamInfo origin) {
-return StreamKind.of(origin.name()) != StreamKind.STREAM || !"limits".equals(origin.retention()) || !origin.formerNames().isEmpty();
-}
+    static boolean needsFailover(StreamInfo origin) {
+        return StreamKind.of(origin.name()) != StreamKind.STREAM
+                || !"limits".equals(origin.retention())
+                || !origin.formerNames().isEmpty();
+    }
 
-/** @param name null for the origin's first name with the region's after it */
-static ObjectNode of(StreamInfo origin, String region, String name, boolean failover) {
+    /** @param name null for the origin's first name with the region's after it */
+    static ObjectNode of(StreamInfo origin, String region, String name, boolean failover) {
         JsonNode config = origin.config();
         requireMirrorable(origin, failover);
         if (origin.region().filter(region::equals).isPresent()) {
@@ -53,29 +55,38 @@ static ObjectNode of(StreamInfo origin, String region, String name, boolean fail
         ObjectNode mirror = JsonNodeFactory.instance.objectNode();
         mirror.put("name", name == null ? origin.firstName() + "_" + region.toUpperCase(Locale.ROOT) : name);
         StreamKind kind = StreamKind.of(origin.name());
-if (StreamKind.of(mirror.path("name").asText()) != kind) {
-throw ProblemException.invalid("name", "reserved", kind == StreamKind.STREAM ? "names with KV_ and OBJ_ belong to buckets" : "the mirror of this bucket needs " + kind.stream("") + " and then letters, digits, _ and -");
-}
-COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
+        if (StreamKind.of(mirror.path("name").asText()) != kind) {
+            throw ProblemException.invalid(
+                    "name",
+                    "reserved",
+                    kind == StreamKind.STREAM
+                            ? "names with KV_ and OBJ_ belong to buckets"
+                            : "the mirror of this bucket needs " + kind.stream("")
+                                    + " and then letters, digits, _ and -");
+        }
+        COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
         origin.metadata().forEachEntry((key, value) -> {
-            if (failover ? !key.startsWith("_nats.") && !FailoverMetadata.INTERNAL.contains(key) : ArchiveSetting.isKey(key)) {
+            if (failover
+                    ? !key.startsWith("_nats.") && !FailoverMetadata.INTERNAL.contains(key)
+                    : ArchiveSetting.isKey(key)) {
                 mirror.withObjectProperty("metadata").set(key, value);
             }
         });
         if (failover) {
-ObjectNode metadata = mirror.withObjectProperty("metadata").put(FailoverMetadata.ENABLED, "true");
-if (kind != StreamKind.STREAM) {
-metadata.put(FailoverMetadata.BUCKET_STREAM, origin.firstName());
-}
-}
-mirror.putObject("mirror").put("name", origin.name());
+            ObjectNode metadata = mirror.withObjectProperty("metadata").put(FailoverMetadata.ENABLED, "true");
+            if (kind != StreamKind.STREAM) {
+                metadata.put(FailoverMetadata.BUCKET_STREAM, origin.firstName());
+            }
+        }
+        mirror.putObject("mirror").put("name", origin.name());
         mirror.putObject("placement").put("cluster", region);
         return mirror;
     }
 
     private static void requireMirrorable(StreamInfo origin, boolean failover) {
         String reason = null;
-        if (failover && origin.isSuperseded()) { reason = "A promoted mirror has superseded it. Mirror that stream instead.";
+        if (failover && origin.isSuperseded()) {
+            reason = "A promoted mirror has superseded it. Mirror that stream instead.";
         } else if (origin.isMirror()) {
             reason = "It is a mirror itself. Mirror its origin, or promote it first.";
         } else if (origin.config().path("allow_msg_counter").asBoolean()) {

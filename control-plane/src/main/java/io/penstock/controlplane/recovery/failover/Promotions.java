@@ -28,7 +28,8 @@ class Promotions {
     private final Event<StreamOpened> opened;
     private final Regions regions;
 
-    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened, Followers followers) {
+    Promotions(
+            JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened, Followers followers) {
         this.followers = followers;
         this.regions = regions;
         this.jetStream = jetStream;
@@ -80,7 +81,7 @@ class Promotions {
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
         StreamInfo info = new StreamInfo(StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion));
         followers.follow(account, List.of(info));
-return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+        return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */

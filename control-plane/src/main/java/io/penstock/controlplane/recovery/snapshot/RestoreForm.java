@@ -3,7 +3,7 @@ package io.penstock.controlplane.recovery.snapshot;
 import static io.penstock.support.problem.ProblemException.invalid;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
@@ -69,7 +69,7 @@ final class RestoreForm {
         requireStreamName("name", form.name());
         ObjectNode config = taken.deepCopy().put("name", form.name());
         if (StreamKind.of(form.name()) != StreamKind.STREAM) {
-            requireSameBucket(taken.path("name").asText(), form);
+            requireSameBucket(FailoverMetadata.firstName(taken), form);
         } else if (!Boolean.TRUE.equals(form.keepSettings())) {
             config.remove(ACTIVE);
             config.withObjectProperty("metadata").remove(DeadLetterPlaces.MARK);
@@ -85,7 +85,7 @@ final class RestoreForm {
         }
         ObjectNode metadata = config.withObjectProperty("metadata").put(ORIGIN_KEY, snapshot);
         metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
-        metadata.remove(MetadataFlag.PROMOTION_KEY);
+        metadata.remove(FailoverMetadata.INTERNAL).remove(FailoverMetadata.ENABLED);
         return config;
     }
 }

@@ -147,7 +147,8 @@ class ScheduledRuns implements DueHandler {
         if (!taken.scheduled) {
             return;
         }
-        rows.schedule(scope, SnapshotScheduleEntity.id(taken.accountId, taken.stream))
+        rows.scheduleOf(scope, taken.accountId, taken.stream)
+                .filter(schedule -> schedule.stream.equals(taken.stream))
                 .ifPresent(schedule -> rows.lockScheduled(schedule).stream()
                         .filter(SnapshotEntity::isTaken)
                         .skip(schedule.keep)

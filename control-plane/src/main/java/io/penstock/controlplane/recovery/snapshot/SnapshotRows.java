@@ -91,6 +91,25 @@ class SnapshotRows {
                 .filter(row -> row.orgId.equals(scope.orgId()));
     }
 
+    /** The schedule that copies this stream, or else the one that a failover has moved away from it. */
+    Optional<SnapshotScheduleEntity> scheduleOf(Scope scope, String account, String stream) {
+        return schedules(scope, account).stream()
+                .filter(row -> row.stream.equals(stream))
+                .findFirst()
+                .or(() -> schedule(scope, SnapshotScheduleEntity.id(account, stream)));
+    }
+
+    /** Does nothing if the stream has a schedule already. */
+    void moveSchedule(Scope scope, SnapshotScheduleEntity row, String stream) {
+        lockOrganization(scope);
+        sql.update(
+                "update snapshot_schedule set stream = ?1 where id = ?2 and not exists (select from snapshot_schedule where org_id = ?3 and account_id = ?4 and stream = ?1)",
+                stream,
+                row.id,
+                row.orgId,
+                row.accountId);
+    }
+
     void add(SnapshotScheduleEntity row) {
         database.persist(row);
     }

@@ -16,7 +16,10 @@ class SnapshotScheduleEntity {
 
     String orgId;
     String accountId;
+
+    /** The stream that is copied. After a failover it differs from {@link #named}. */
     String stream;
+
     long everySeconds;
     Instant startAt;
     int keep;
@@ -26,6 +29,11 @@ class SnapshotScheduleEntity {
 
     static String id(String account, String stream) {
         return account + "/" + stream;
+    }
+
+    /** The stream for which the schedule was made. */
+    String named() {
+        return id.substring(accountId.length() + 1);
     }
 
     static String path(String account, String stream) {

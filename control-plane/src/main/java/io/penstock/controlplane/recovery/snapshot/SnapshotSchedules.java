@@ -7,11 +7,13 @@ import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.recovery.snapshot.SnapshotScheduleResource.SnapshotSchedule;
 import io.penstock.controlplane.recovery.snapshot.SnapshotScheduleResource.SnapshotScheduleCreate;
 import io.penstock.controlplane.recovery.snapshot.SnapshotScheduleResource.SnapshotSchedulePatch;
+import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,13 +47,13 @@ class SnapshotSchedules {
     List<SnapshotSchedule> list(Scope scope, String account) {
         List<SnapshotEntity> taken = rows.of(scope, account);
         return rows.schedules(scope, account).stream()
-                .map(row -> view(row, taken))
+                .map(row -> view(row, row.stream, taken))
                 .sorted(Comparator.comparing(SnapshotSchedule::stream))
                 .toList();
     }
 
     SnapshotSchedule get(Scope scope, String account, String stream) {
-        return view(find(scope, account, stream), rows.of(scope, account));
+        return view(find(scope, account, stream), stream, rows.of(scope, account));
     }
 
     Outcome<SnapshotSchedule> create(Scope scope, StreamAccess.Found stream, SnapshotScheduleCreate form) {
@@ -59,7 +61,7 @@ class SnapshotSchedules {
         rows.lockOrganization(scope);
         SnapshotScheduleEntity row = new SnapshotScheduleEntity();
         row.id = SnapshotScheduleEntity.id(stream.account(), stream.name());
-        if (rows.schedule(scope, row.id).isPresent()) {
+        if (rows.scheduleOf(scope, stream.account(), stream.name()).isPresent()) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The stream has a snapshot schedule. Change that one.");
         }
         if (rows.schedules(scope, stream.account()).size() >= MAX_PER_ACCOUNT) {
@@ -78,7 +80,7 @@ class SnapshotSchedules {
         row.createdAt = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         runs.planNext(scope, row);
         rows.add(row);
-        SnapshotSchedule after = view(row, rows.of(scope, row.accountId));
+        SnapshotSchedule after = view(row, row.stream, rows.of(scope, row.accountId));
         return audited(Outcome.of(after), "created", after);
     }
 
@@ -88,7 +90,7 @@ class SnapshotSchedules {
         rows.lockOrganization(scope);
         SnapshotScheduleEntity row = find(scope, account, stream);
         Etags.require(ifMatch, etag(row));
-        SnapshotSchedule before = view(row, rows.of(scope, account));
+        SnapshotSchedule before = view(row, stream, rows.of(scope, account));
         if (given.has("every")) {
             row.everySeconds = checkedSeconds(patch.every());
         }
@@ -108,7 +110,7 @@ class SnapshotSchedules {
         if (row.nextAt.isAfter(clock.instant())) {
             runs.planNext(scope, row);
         }
-        SnapshotSchedule after = view(row, rows.of(scope, account));
+        SnapshotSchedule after = view(row, stream, rows.of(scope, account));
         Outcome<SnapshotSchedule> outcome = audited(Outcome.changed(before, after), "updated", after);
         return row.keep < before.keep()
                 ? outcome.warning(
@@ -122,13 +124,21 @@ class SnapshotSchedules {
         Etags.check(ifMatch, etag(row));
         runs.stop(scope, row);
         rows.remove(row);
-        SnapshotSchedule before = view(row, rows.of(scope, account));
+        SnapshotSchedule before = view(row, stream, rows.of(scope, account));
         return audited(Outcome.deleted(before), "deleted", before);
     }
 
+    void follow(@Observes LiveStreams.Seen seen) {
+        for (SnapshotScheduleEntity row : rows.schedules(seen.scope(), seen.account())) {
+            seen.streams()
+                    .serving(row.named())
+                    .filter(live -> !live.name().equals(row.stream))
+                    .ifPresent(live -> rows.moveSchedule(seen.scope(), row, live.name()));
+        }
+    }
+
     private SnapshotScheduleEntity find(Scope scope, String account, String stream) {
-        return rows.schedule(scope, SnapshotScheduleEntity.id(account, StreamAccess.checked(stream)))
-                .orElseThrow(ProblemException::notFound);
+        return rows.scheduleOf(scope, account, StreamAccess.checked(stream)).orElseThrow(ProblemException::notFound);
     }
 
     private static long checkedSeconds(String text) {
@@ -190,10 +200,11 @@ class SnapshotSchedules {
                 row.id + " " + row.everySeconds + " " + row.startAt + " " + row.keep + " " + row.withConsumers);
     }
 
-    private static SnapshotSchedule view(SnapshotScheduleEntity row, List<SnapshotEntity> oldestFirst) {
+    /** @param stream the name by which the schedule was asked for */
+    private static SnapshotSchedule view(SnapshotScheduleEntity row, String stream, List<SnapshotEntity> oldestFirst) {
         return new SnapshotSchedule(
                 row.accountId,
-                row.stream,
+                stream,
                 Durations.format(Duration.ofSeconds(row.everySeconds).toNanos()),
                 row.startAt,
                 row.keep,

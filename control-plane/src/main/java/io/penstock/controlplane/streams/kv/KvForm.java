@@ -1,12 +1,12 @@
 package io.penstock.controlplane.streams.kv;
 
-import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
@@ -67,9 +67,12 @@ public final class KvForm implements Buckets.Form {
         own(name, settings, out);
         if (settings.has("mirror") && settings.get("mirror").isNull() && current.hasNonNull("mirror")) {
             if (current.path("metadata").has(FailoverMetadata.ENABLED)) {
-throw ProblemException.of(ErrorCode.STATE_CONFLICT, "This is a failover mirror. Promote it with actions/promote of the stream " + kind().stream(name) + ".");
-}
-if (!keyPrefix(current).equals(prefix(name))) {
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        "This is a failover mirror. Promote it with actions/promote of the stream "
+                                + kind().stream(name) + ".");
+            }
+            if (!keyPrefix(current).equals(prefix(name))) {
                 throw ProblemException.of(
                         ErrorCode.STATE_CONFLICT,
                         "This mirror stores its keys under its origin's name, so clients would find none after a promotion. Make a bucket that has the origin in sources, and remove that source when it has caught up.");
@@ -86,7 +89,9 @@ if (!keyPrefix(current).equals(prefix(name))) {
                 .valueStream()
                 .anyMatch(one -> !one.path("dest").asText().isEmpty());
         boolean noted = config.path("metadata").has(FailoverMetadata.BUCKET_STREAM);
-String stream = StreamKind.KV_BUCKET.holds(origin) && !renames && !noted ? origin : FailoverMetadata.bucketStream(config);
+        String stream = StreamKind.KV_BUCKET.holds(origin) && !renames && !noted
+                ? origin
+                : FailoverMetadata.bucketStream(config);
         return prefix(StreamKind.KV_BUCKET.name(stream));
     }
 

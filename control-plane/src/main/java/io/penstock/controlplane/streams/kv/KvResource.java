@@ -88,12 +88,13 @@ public class KvResource {
             String value,
             @Doc("Bytes.") long size,
             @Doc(type = "string", format = "date-time") JsonNode createdAt,
-String etag) implements Tagged {
-/** A bucket has several names after a failover. The answer has the one that was asked for. */
-KvEntry in(String name) {
-return new KvEntry(accountId, name, key, revision, encoding, value, size, createdAt, etag);
-}
-}
+            String etag)
+            implements Tagged {
+        /** A bucket has several names after a failover. The answer has the one that was asked for. */
+        KvEntry in(String name) {
+            return new KvEntry(accountId, name, key, revision, encoding, value, size, createdAt, etag);
+        }
+    }
 
     /** A value to set. */
     @Schema(input = true)
@@ -246,7 +247,8 @@ return new KvEntry(accountId, name, key, revision, encoding, value, size, create
         }
         String checked = KvEntries.checked(key);
         StreamAccess.Found found = buckets.contents(account, bucket, KvForm.KV);
-        return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)).in(bucket));
+        return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision))
+                .in(bucket));
     }
 
     @PUT

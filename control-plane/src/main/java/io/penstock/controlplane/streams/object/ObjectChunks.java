@@ -2,7 +2,6 @@ package io.penstock.controlplane.streams.object;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.streams.stream.StreamKind;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;

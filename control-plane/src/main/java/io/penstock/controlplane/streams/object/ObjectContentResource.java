@@ -102,7 +102,13 @@ public class ObjectContentResource {
         long size = RequestBounds.uploadSize(routing);
         RequestBounds.requireUploadSize(size);
         ObjectUploads.Upload upload = new ObjectUploads.Upload(
-                account, StoredBucket.of(info), newName(name == null ? item : name), description, expected(digest), size, createOnly);
+                account,
+                StoredBucket.of(info),
+                newName(name == null ? item : name),
+                description,
+                expected(digest),
+                size,
+                createOnly);
         String org = access.require(account).orgId();
         return slots.in(Slots.Kind.TRANSFER, org, () -> ObjectItems.view(uploads.store(upload, content)));
     }
@@ -142,7 +148,7 @@ public class ObjectContentResource {
     private ObjectDownload open(String account, String bucket, String name, boolean followLink) {
         StreamAccess.Found found = buckets.contents(account, bucket, ObjectForm.OBJECTS);
         StoredBucket stored = StoredBucket.of(found.info());
-ObjectItems.Stored object = items.get(account, stored, name);
+        ObjectItems.Stored object = items.get(account, stored, name);
         ObjectResource.ObjectLink link = ObjectItems.view(object).link();
         if (link == null) {
             long first = found.info().firstSeq();

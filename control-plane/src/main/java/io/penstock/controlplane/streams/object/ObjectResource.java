@@ -1,7 +1,5 @@
 package io.penstock.controlplane.streams.object;
 
-import io.penstock.support.problem.ProblemException;
-import io.penstock.support.problem.ErrorCode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
@@ -20,6 +18,8 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.ws.rs.Consumes;
@@ -160,7 +160,8 @@ public class ObjectResource {
     public Paging.Page<ObjectItem> items(
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        StoredBucket stored = StoredBucket.of(buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
+        StoredBucket stored = StoredBucket.of(
+                buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
         StreamSubjects.Page<ObjectItem> page = items.list(account, stored, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
@@ -177,7 +178,8 @@ public class ObjectResource {
                     @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
                             + "path cannot carry.")
                     String name) {
-        StoredBucket stored = StoredBucket.of(buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
+        StoredBucket stored = StoredBucket.of(
+                buckets.contents(account, bucket, ObjectForm.OBJECTS).info());
         return ObjectItems.view(items.get(account, stored, name == null ? item : name));
     }
 
@@ -194,10 +196,11 @@ public class ObjectResource {
                             + "path cannot carry.")
                     String name) {
         StreamAccess.Found found = buckets.contents(account, bucket, ObjectForm.OBJECTS);
-if (found.info().isMirror()) {
-throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The bucket is a mirror. Delete the object in its origin.");
-}
-StoredBucket stored = StoredBucket.of(found.info());
+        if (found.info().isMirror()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "The bucket is a mirror. Delete the object in its origin.");
+        }
+        StoredBucket stored = StoredBucket.of(found.info());
         String object = name == null ? item : name;
         return commands.action(() -> items.delete(account, stored, object))
                 .plan(() -> {

@@ -1,7 +1,5 @@
 package io.penstock.controlplane.streams.object;
 
-import io.penstock.controlplane.streams.stream.StreamKind;
-import io.penstock.controlplane.streams.stream.StreamNames;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +10,8 @@ import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.web.RequestBounds;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.streams.stream.StreamNames;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.support.problem.ErrorCode;
@@ -56,7 +56,8 @@ class ObjectUploads implements DueHandler {
             AccountViews accounts,
             BrokerAudit audit,
             DueTasks tasks,
-            Clock clock, StreamNames names) {
+            Clock clock,
+            StreamNames names) {
         this.names = names;
         this.jetStream = jetStream;
         this.items = items;
@@ -244,7 +245,8 @@ class ObjectUploads implements DueHandler {
         return String.join(
                 " ",
                 chunks.account(),
-                chunks.bucket().name(), chunks.nuid(),
+                chunks.bucket().name(),
+                chunks.nuid(),
                 Base64.getEncoder().encodeToString(name.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -259,8 +261,8 @@ class ObjectUploads implements DueHandler {
         String name = new String(Base64.getDecoder().decode(ref[3]), StandardCharsets.UTF_8);
         try {
             String stream = names.live(ref[0], StreamKind.OBJECT_BUCKET.stream(ref[1]));
-ObjectChunks chunks = new ObjectChunks(ref[0], new StoredBucket(stream, ref[1]), ref[2]);
-boolean used = items.find(chunks.account(), chunks.bucket(), name)
+            ObjectChunks chunks = new ObjectChunks(ref[0], new StoredBucket(stream, ref[1]), ref[2]);
+            boolean used = items.find(chunks.account(), chunks.bucket(), name)
                     .filter(stored ->
                             stored.chunks(chunks.account(), chunks.bucket()).equals(chunks))
                     .isPresent();

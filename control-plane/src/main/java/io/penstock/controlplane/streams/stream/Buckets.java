@@ -145,11 +145,11 @@ public class Buckets {
     }
 
     /** The stream with the bucket's keys or objects. Writes go by subject, so reads have to follow a failover too. */
-public StreamAccess.Found contents(String account, String bucket, Form form) {
-return access.findLive(account, form.kind().stream(bucket));
-}
+    public StreamAccess.Found contents(String account, String bucket, Form form) {
+        return access.findLive(account, form.kind().stream(bucket));
+    }
 
-private static void refuseName(ObjectNode patch) {
+    private static void refuseName(ObjectNode patch) {
         if (patch.has("name")) {
             throw ProblemException.invalidField(
                     ErrorCode.IMMUTABLE_FIELD, "name", "immutable", "it cannot be changed after creation");

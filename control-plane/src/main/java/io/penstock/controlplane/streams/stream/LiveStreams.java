@@ -1,11 +1,11 @@
 package io.penstock.controlplane.streams.stream;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Map;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Tells which of some streams serves a name. After a failover that is the promoted mirror. Pure. */
 public final class LiveStreams {

@@ -50,7 +50,8 @@ public class StreamAccess {
             JetStream jetStream,
             AccountRegions regions,
             Tenancy tenancy,
-            RequestInfo request, StreamNames names) {
+            RequestInfo request,
+            StreamNames names) {
         this.names = names;
         this.replicas = replicas;
         this.access = access;
@@ -108,15 +109,15 @@ public class StreamAccess {
     }
 
     /** As {@link #find}, but after a failover it returns the stream that clients reach by this name. */
-public Found findLive(String account, String stream) {
-if (!names.canMove()) {
-return find(account, stream);
-}
-access.require(account);
-return find(account, names.live(account, checked(stream)));
-}
+    public Found findLive(String account, String stream) {
+        if (!names.canMove()) {
+            return find(account, stream);
+        }
+        access.require(account);
+        return find(account, names.live(account, checked(stream)));
+    }
 
-/** Checks a permission other than the operation's. */
+    /** Checks a permission other than the operation's. */
     public Found find(String account, String stream, Permission permission) {
         return find(account, stream, null, permission);
     }

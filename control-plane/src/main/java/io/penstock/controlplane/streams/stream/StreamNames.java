@@ -1,17 +1,18 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.support.problem.ProblemException;
-import io.penstock.support.problem.ErrorCode;
-import java.util.Set;
-import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Set;
 
 /** Follows a stream's name across failovers. The broker does that for clients, but not for management connections. */
 @ApplicationScoped
 public class StreamNames {
-    private static final Set<ErrorCode> ABSENT = Set.of(ErrorCode.NOT_FOUND, ErrorCode.UNAVAILABLE, ErrorCode.BROKER_TIMEOUT);
+    private static final Set<ErrorCode> ABSENT =
+            Set.of(ErrorCode.NOT_FOUND, ErrorCode.UNAVAILABLE, ErrorCode.BROKER_TIMEOUT);
 
     private final JetStream jetStream;
     private final Regions regions;
@@ -30,7 +31,10 @@ public class StreamNames {
         if (!canMove() || servesItself(account, name)) {
             return name;
         }
-        return new LiveStreams(jetStream.streamsAsKnown(account, null)).serving(name).map(StreamInfo::name).orElse(name);
+        return new LiveStreams(jetStream.streamsAsKnown(account, null))
+                .serving(name)
+                .map(StreamInfo::name)
+                .orElse(name);
     }
 
     private boolean servesItself(String account, String name) {

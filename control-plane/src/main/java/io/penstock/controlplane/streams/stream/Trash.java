@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.stream;
 
-import java.util.List;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +19,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -149,10 +149,12 @@ public class Trash implements DueHandler {
     }
 
     private List<ConsumerInfo> delivering(String account, String stream) {
-return jetStream.consumers(account, stream).stream().filter(consumer -> !consumer.json().path("standby").asBoolean()).toList();
-}
+        return jetStream.consumers(account, stream).stream()
+                .filter(consumer -> !consumer.json().path("standby").asBoolean())
+                .toList();
+    }
 
-private void pause(String account, String stream, String consumer, String until) {
+    private void pause(String account, String stream, String consumer, String until) {
         ObjectNode body = NODES.objectNode();
         if (!until.isEmpty()) {
             body.put("pause_until", until);

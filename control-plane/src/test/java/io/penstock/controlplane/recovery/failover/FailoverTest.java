@@ -3,12 +3,12 @@ package io.penstock.controlplane.recovery.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
-import io.penstock.controlplane.streams.stream.LiveStreams;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.streams.stream.LiveStreams;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,30 +37,30 @@ class FailoverTest {
     }
 
     @Test
-void aFailoverMirrorOfAPromotedBucketKeepsItsMetadataButNotItsNames() throws JsonProcessingException {
-StreamInfo origin = new StreamInfo(json("""
+    void aFailoverMirrorOfAPromotedBucketKeepsItsMetadataButNotItsNames() throws JsonProcessingException {
+        StreamInfo origin = new StreamInfo(json("""
                 {'config':{'name':'KV_a_WEST','metadata':{'team':'red','_nats.ver':'2',
                  'penstock.promotion':'KV_a/1','penstock.former_names':'KV_a'}}}"""));
 
-assertThat(MirrorForm.of(origin, "east", null, true)).isEqualTo(json("""
+        assertThat(MirrorForm.of(origin, "east", null, true)).isEqualTo(json("""
                 {'name':'KV_a_EAST','mirror':{'name':'KV_a_WEST'},'placement':{'cluster':'east'},
                  'metadata':{'team':'red','penstock.failover':'true','penstock.bucket_stream':'KV_a'}}"""));
-assertThatThrownBy(() -> MirrorForm.of(origin, "east", "a", true)).hasMessageContaining("needs KV_");
-}
+        assertThatThrownBy(() -> MirrorForm.of(origin, "east", "a", true)).hasMessageContaining("needs KV_");
+    }
 
-@Test
-void aNameIsServedByThePromotedMirrorAndNotByTheStreamThatHasIt() throws JsonProcessingException {
-StreamInfo promoted = new StreamInfo(json("{'config':{'name':'B','metadata':{'penstock.former_names':'A'}}}"));
-StreamInfo unaware = new StreamInfo(json("{'config':{'name':'A'}}"));
-StreamInfo superseded = new StreamInfo(json("{'config':{'name':'A'},'superseded_by':{}}"));
-StreamInfo wayBack = new StreamInfo(json("{'config':{'name':'A','mirror':{'name':'B'}}}"));
+    @Test
+    void aNameIsServedByThePromotedMirrorAndNotByTheStreamThatHasIt() throws JsonProcessingException {
+        StreamInfo promoted = new StreamInfo(json("{'config':{'name':'B','metadata':{'penstock.former_names':'A'}}}"));
+        StreamInfo unaware = new StreamInfo(json("{'config':{'name':'A'}}"));
+        StreamInfo superseded = new StreamInfo(json("{'config':{'name':'A'},'superseded_by':{}}"));
+        StreamInfo wayBack = new StreamInfo(json("{'config':{'name':'A','mirror':{'name':'B'}}}"));
 
-assertThat(new LiveStreams(List.of(promoted, unaware)).serving("A")).contains(promoted);
-assertThat(new LiveStreams(List.of(superseded, wayBack)).serving("A")).isEmpty();
-assertThat(new LiveStreams(List.of(unaware)).serving("A")).contains(unaware);
-}
+        assertThat(new LiveStreams(List.of(promoted, unaware)).serving("A")).contains(promoted);
+        assertThat(new LiveStreams(List.of(superseded, wayBack)).serving("A")).isEmpty();
+        assertThat(new LiveStreams(List.of(unaware)).serving("A")).contains(unaware);
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "'name':'KV_a'",
