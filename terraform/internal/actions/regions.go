@@ -17,11 +17,11 @@ func mirrorStream() *call {
 		name: "mirror_stream",
 		doc:  "Makes a mirror of a stream in another region, with the stream's limits and replicas. Import it as a `penstock_stream` to manage it.",
 		attrs: map[string]schema.Attribute{
-			"account": ofAccount(),
-			"stream":  text(true, "Name of the stream, or the `stream_name` of a bucket."),
-			"region":  text(true, "Another of the account's `regions`."),
-			"name":    ruled(false, "Name of the mirror; default: the stream's, `_` and the region in upper case.", kind.Attr{Name: "name", Check: check.StreamName}),
-"failover": schema.BoolAttribute{Optional: true, MarkdownDescription: "Copies the consumers too, and lets a promotion take over the stream's name, snapshot schedule, connectors and alert rules. Default: true for buckets, work queues, interest streams and streams that have failed over before; otherwise false."},
+			"account":  ofAccount(),
+			"stream":   text(true, "Name of the stream, or the `stream_name` of a bucket."),
+			"region":   text(true, "Another of the account's `regions`."),
+			"name":     ruled(false, "Name of the mirror; default: the stream's, `_` and the region in upper case.", kind.Attr{Name: "name", Check: check.StreamName}),
+			"failover": schema.BoolAttribute{Optional: true, MarkdownDescription: "Copies the consumers too, and lets a promotion take over the stream's name, snapshot schedule, connectors and alert rules. Default: true for buckets, work queues, interest streams and streams that have failed over before; otherwise false."},
 		},
 		request: func(config kind.Values) (string, api.Object, error) {
 			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/mirror", config)

@@ -58,7 +58,7 @@ var ObjectBucket = &engine.Kind{
 	DryRun:       true,
 	Example:      "such as acme/prod/orders/invoices",
 	Shape:        tidy,
-	Plan:         underCeiling,
+	Plan:         planStorage,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("objects", "bytes"),
 	Attrs:        append(bucketAttrs("object bucket", objectBucketFields, nil), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
@@ -94,7 +94,7 @@ var bucketNotes = []kind.Attr{
 
 func planKvBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	promotes(step)
-	return underCeiling(ctx, env, step)
+	return planStorage(ctx, env, step)
 }
 
 func guardBucket(segment, counter string) func(context.Context, *engine.Env, kind.Values) error {

@@ -195,6 +195,14 @@ func planStream(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 			open(step, "duplicate_window")
 		}
 	}
+	return planStorage(ctx, env, step)
+}
+
+// planStorage has the checks that streams and buckets share.
+func planStorage(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	if err := planFailover(ctx, env, step); err != nil {
+		return err
+	}
 	return underCeiling(ctx, env, step)
 }
 

@@ -1,7 +1,8 @@
 action "penstock_mirror_stream" "orders" {
   config {
-    account = penstock_account.orders.id
-    stream  = "ORDERS"
-    region  = "west"
+    account  = penstock_account.orders.id
+    stream   = "ORDERS"
+    region   = "west"
+    failover = true
   }
 }
