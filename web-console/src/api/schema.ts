@@ -2144,7 +2144,7 @@ export interface paths {
         put?: never;
         /**
          * Let a mirror take the place of its origin
-         * @description The mirror stops copying and takes over the subjects, also while the origin is unreachable. The origin keeps its messages and takes no more. Consumers are not copied. Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does not check `subjects`.
+         * @description The mirror stops copying and takes over the subjects, also while the origin is unreachable. The origin keeps its messages and takes no more. A failover mirror also takes over its name and consumers. Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does not check `subjects`.
          */
         post: operations["promoteMirror"];
         delete?: never;
@@ -2203,7 +2203,7 @@ export interface paths {
         put?: never;
         /**
          * Mirror a stream in another region
-         * @description The mirror gets the storage, replicas, limits and archive settings of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
+         * @description The mirror gets the storage, replicas, limits and archive settings of the stream. For a bucket, give its `stream_name`. Mirrors and counter streams are refused with 409. A dry run answers 200.
          */
         post: operations["createRegionMirror"];
         delete?: never;
@@ -5974,6 +5974,7 @@ export interface components {
         };
         /** @description `client_urls`, `websocket_urls` and `mqtt_url` are those of the home region. */
         ConnectInfo: {
+            /** @description Of the home region, or of another open region while the home is down. */
             client_urls: string[];
             websocket_urls: string[];
             /**
@@ -6473,6 +6474,8 @@ export interface components {
              */
             pause_remaining: string | null;
             push_bound: boolean;
+            /** @description True for a copy on a failover mirror, and for a consumer of a stream that such a mirror has superseded. It delivers nothing. Absent otherwise. */
+            standby?: boolean;
             cluster: components["schemas"]["ClusterInfo"] | null;
             etag: components["schemas"]["ETag"];
             /** @description Only with `include_status=true`. */
@@ -8540,6 +8543,23 @@ export interface components {
              */
             max_age?: string;
         };
+        /** @description How a failover mirror copies the consumers of its origin. Other streams have none. */
+        MirrorFailover: {
+            /** @description How many consumers it has copied. */
+            consumers: number;
+            /**
+             * Format: date-time
+             * @description When its present leader last copied all positions.
+             */
+            copied_at: string | null;
+            /** @description Why it cannot copy now. */
+            error: string | null;
+            /** @description Up to 16 consumers that could not be copied. */
+            failed: {
+                consumer: string;
+                error: string;
+            }[];
+        };
         MirrorOrigin: {
             name: string;
             /** @description Null unless it is reachable. */
@@ -8853,6 +8873,11 @@ export interface components {
             confirmed: boolean;
             /** @description A webhook's signing secret, only in the answer that made it. */
             secret: string | null;
+            /**
+             * Format: int64
+             * @description Rises whenever the signing secret, Slack URL or routing key is written.
+             */
+            secrets_version: number;
             /** Format: date-time */
             created_at: string;
             /** Format: date-time */
@@ -9742,8 +9767,10 @@ export interface components {
         RegionMirrorCreate: {
             /** @description Another region in which the account is open. */
             region: string;
-            /** @description Default: the stream's name, `_` and the region in upper case. */
+            /** @description Default: the stream's first name, `_` and the region in upper case. */
             name?: components["schemas"]["StreamName"];
+            /** @description Whether the mirror copies the stream's durable consumers with their positions, and takes over its name, snapshot schedule, connectors and alert rules when it is promoted. Default: true for buckets, work queues, interest streams and streams with `former_names`; otherwise false. */
+            failover?: boolean;
         };
         RegionUrls: {
             name: string;
@@ -10941,6 +10968,9 @@ export interface components {
             conflicts?: components["schemas"]["StreamConflict"][];
             /** @description The promoted mirror that has taken over its subjects. It keeps its messages and takes no new ones. */
             superseded_by?: components["schemas"]["StreamInRegion"];
+            /** @description The names that it took over in failovers, oldest first. NATS clients reach it by these too. Absent when there are none. */
+            former_names?: string[];
+            failover?: components["schemas"]["MirrorFailover"];
         } & {
             [key: string]: unknown;
         };

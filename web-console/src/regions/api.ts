@@ -10,7 +10,17 @@ export type Region = Schemas['Region'];
 export type MirrorOrigin = Schemas['MirrorOrigin'];
 export type RegionChange = Pick<Schemas['AccountPatch'], 'home_region' | 'regions'>;
 
-const STREAMS = ['streams', 'stream', 'stream-summaries', 'consumers', 'kv', 'objects', 'cluster', 'account'];
+const STREAMS = [
+  'streams',
+  'stream',
+  'stream-summaries',
+  'consumers',
+  'kv',
+  'kv-bucket',
+  'object-bucket',
+  'cluster',
+  'account',
+];
 const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
 const STREAM_PATH = '/v1/accounts/{account}/streams/{stream}';
 const MIRROR_PATH = '/v1/accounts/{account}/streams/{mirror}';

@@ -144,19 +144,17 @@ record Condition(
     }
 
     boolean covers(Subject subject) {
-return coversInAnyStream(subject) && (stream == null || stream.equals(subject.target().stream()));
-}
+        return coversInAnyStream(subject) && (stream == null || stream.equals(subject.target().stream()));
+    }
 
-private boolean coversInAnyStream(Subject subject) {
+    private boolean coversInAnyStream(Subject subject) {
         Target target = subject.target();
         boolean kind = metric != null
                 ? metric.code().equals(subject.kind())
                 : Codes.find(FindingKind.class, subject.kind())
                         .filter(one -> findings.isEmpty() || findings.contains(one))
                         .isPresent();
-        return kind
-                
-                && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
+        return kind && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
     }
 
     private static boolean isOutOfService(Target target, SampleIndex sample) {
