@@ -78,8 +78,8 @@ async function store(client: NatsConnection, subject: string, texts: string[]): 
   for (const text of texts) await jetstream(client).publish(subject, text, { msgID: text });
 }
 
-async function contents(client: NatsConnection, stream: string): Promise<string[]> {
-  const { streams } = await jetstreamManager(client);
+async function contents(client: NatsConnection, stream: string, only?: Name): Promise<string[]> {
+  const { streams } = await jetstreamManager(client, only ? { domain: `region-${only}` } : {});
   const { state } = await streams.info(stream);
   const texts: string[] = [];
   for (let seq = 1; seq <= state.last_seq; seq++) {
@@ -164,7 +164,7 @@ test('a stream is made in the home region and mirrored to the other', async ({ o
   await page.getByRole('button', { name: 'Mirror to another region' }).click();
   await expectAccessible(page);
   await page.getByRole('button', { name: 'Create mirror' }).click();
-  await expect(page.getByRole('link', { name: 'ORDERS_WEST' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'ORDERS_WEST' }).first()).toBeVisible();
   await expect
     .poll(() => owner.call('GET', `${streams}/ORDERS_WEST/origin`))
     .toMatchObject({ state: 'reachable', region: 'east', lag: '0', mirror_last_seq: '20', warning: null });
@@ -223,11 +223,23 @@ test('Terraform opens an account to both regions, mirrors a stream and promotes 
       name     = "ORDERS"
       subjects = ["orders.>"]
     }
+    resource "penstock_consumer" "c" {
+      account = penstock_account.a.id
+      stream  = penstock_stream.s.name
+      name    = "worker"
+    }
+    resource "penstock_snapshot_schedule" "daily" {
+      account = penstock_account.a.id
+      stream  = penstock_stream.s.name
+      every   = "24h"
+      keep    = 2
+    }
     action "penstock_mirror_stream" "m" {
       config {
-        account = penstock_account.a.id
-        stream  = penstock_stream.s.name
-        region  = "west"
+        account  = penstock_account.a.id
+        stream   = penstock_stream.s.name
+        region   = "west"
+        failover = true
       }
     }
     action "penstock_promote_mirror" "p" {
@@ -246,6 +258,7 @@ test('Terraform opens an account to both regions, mirrors a stream and promotes 
 
   expect(apply('-invoke=action.penstock_mirror_stream.m')).toContain('Made the mirror ORDERS_WEST in west.');
   expect(apply('-invoke=action.penstock_promote_mirror.p')).toContain('Promoted ORDERS_WEST');
+  expect(apply()).toContain('0 added, 0 changed, 0 destroyed');
 });
 
 test('the service goes on when the home region is killed', async ({ owner, browser }) => {
@@ -275,17 +288,20 @@ test('the service goes on when the home region is killed', async ({ owner, brows
   const page = await owner.goto('/streams/~new');
   await page.getByLabel('Name', { exact: true }).fill('EVENTS');
   await page.getByLabel('Subjects', { exact: true }).fill('events.>,');
-  await page.getByLabel('Region', { exact: true }).selectOption('west');
+  await expect(page.getByLabel('Region', { exact: true })).toHaveValue('west');
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page).toHaveURL(/streams\/EVENTS/);
   await store(await join('west', credsOf(owner)), 'events.a', ['made meanwhile']);
+  await expect((await owner.goto('/connect')).getByRole('tabpanel')).toContainText(urlOf('west'));
 });
 
 test('the mirror is promoted in the console while its origin is unreachable', async ({ owner }) => {
   const page = await owner.goto('');
   await expect(page.getByText('Region east is unreachable.')).toBeVisible();
   await page.getByRole('link', { name: 'Regions and mirrors' }).click();
-  await page.getByRole('table', { name: 'Regions' }).getByRole('link', { name: 'ORDERS_WEST' }).click();
+  await expect(page.getByRole('table', { name: 'Regions' }).getByRole('link', { name: 'ORDERS_WEST' })).toBeVisible();
+  await owner.goto('/streams/ORDERS');
+  await page.getByRole('link', { name: 'Open ORDERS_WEST in west' }).click();
   await page.getByRole('button', { name: 'Promote mirror' }).click();
   await expect(page.getByRole('dialog')).toContainText('may hold acknowledged messages after sequence 20');
   await expectAccessible(page);
@@ -319,7 +335,8 @@ test('the region returns with the revocation, and nothing acknowledged is lost',
   const east = await join('east', credsOf(owner));
   await store(east, 'orders.new', ['back']);
   expect(await contents(east, 'ORDERS_WEST')).toEqual([...BEFORE, ...AFTER, 'back']);
-  expect(await contents(east, 'ORDERS')).toEqual(BEFORE);
+  expect(await contents(east, 'ORDERS')).toEqual([...BEFORE, ...AFTER, 'back']);
+  expect(await contents(east, 'ORDERS', 'east')).toEqual(BEFORE);
   expect(await contents(east, 'EVENTS')).toEqual(['made meanwhile']);
   await expect((await owner.goto('/streams/ORDERS')).getByText(/has taken over its subjects/)).toBeVisible();
 

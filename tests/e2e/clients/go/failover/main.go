@@ -1,0 +1,70 @@
+// An ordinary application that knows nothing of regions but their addresses. It prints a line for each event.
+//
+//	failover URLS CREDS jobs STREAM     publishes jobs and works them off
+//	failover URLS CREDS watch BUCKET    puts keys and watches them
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+const interval = 100 * time.Millisecond
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
+func main() {
+	ctx, name := context.Background(), os.Args[4]
+	conn := must(nats.Connect(os.Args[1], nats.UserCredentials(os.Args[2]), nats.DontRandomize()))
+	js := must(jetstream.New(conn))
+	switch os.Args[3] {
+	case "jobs":
+		subject := name + ".go"
+		consumer := must(js.CreateOrUpdateConsumer(ctx, name, jetstream.ConsumerConfig{Durable: "go", FilterSubject: subject}))
+		must(consumer.Consume(func(job jetstream.Msg) {
+			fmt.Println("got", string(job.Data()))
+			_ = job.Ack()
+		}))
+		produce(func(id string) (uint64, error) {
+			ack, err := js.Publish(ctx, subject, []byte(id), jetstream.WithMsgID(id), jetstream.WithExpectStream(name))
+			if err != nil {
+				return 0, err
+			}
+			return ack.Sequence, nil
+		})
+	case "watch":
+		bucket := must(js.KeyValue(ctx, name))
+		watcher := must(bucket.WatchAll(ctx))
+		go produce(func(id string) (uint64, error) { return bucket.PutString(ctx, id, id) })
+		for entry := range watcher.Updates() {
+			if entry != nil {
+				fmt.Println("got", entry.Key())
+			}
+		}
+		log.Fatal("the watcher ended")
+	}
+}
+
+// produce stores numbered messages, and repeats each until it is acknowledged.
+func produce(store func(id string) (uint64, error)) {
+	for n := 1; ; time.Sleep(interval) {
+		id := fmt.Sprint("go-", n)
+		if seq, err := store(id); err == nil {
+			fmt.Println("stored", id, seq)
+			n++
+		} else {
+			log.Print(err)
+		}
+	}
+}
