@@ -136,12 +136,13 @@ class MqttRefusalsTest {
     }
 
     @Test
-    void lettersBeginOnceEveryNodeKnowsThemAndOutliveTheirLeader() {
+    void lettersAndUserKeysBeginOnceEveryNodeKnowsThemAndOutliveTheirLeader() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
         cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.awaitGroups(3);
         keep(connect(cluster, "n1"), "device");
         assertThat(leader(cluster)).isNull();
+        assertThat(userKey(cluster)).isEmpty();
 
         cluster.crash("n3", false);
         cluster.nodes.version("n3", ClusterFeature.MQTT_DEAD_LETTERS.version());
@@ -153,15 +154,30 @@ class MqttRefusalsTest {
         cluster.nodes.run(10 * SECOND);
         keep(connect(cluster, first.equals("n1") ? "n2" : "n1"), "device");
         assertThat(messages(leader(cluster))).isEqualTo(2);
+        assertThat(userKey(cluster)).isEqualTo("Udevice");
     }
 
     private static TestingAttachment connect(TestingMembers cluster, String node) {
         return new TestingAttachment(cluster.members.get(node).host.hosts(), cluster.nodes::run, "device");
     }
 
+    private static String userKey(TestingMembers cluster) {
+        return leader(cluster, MqttStreams.QUEUE)
+                .machine()
+                .features()
+                .mqtt()
+                .session("device")
+                .attachment()
+                .userKey();
+    }
+
     private static StreamLeader leader(TestingMembers cluster) {
+        return leader(cluster, MqttStreams.DEAD_LETTERS);
+    }
+
+    private static StreamLeader leader(TestingMembers cluster, String stream) {
         return cluster.members.values().stream()
-                .map(member -> member.host.stream(MqttStreams.DEAD_LETTERS))
+                .map(member -> member.host.stream(stream))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

@@ -17,8 +17,10 @@ import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The two MQTT streams on one node: who sees them, what they count for, and retained messages. */
@@ -211,6 +213,69 @@ class MqttStreamsTest {
                 .isTrue();
         assertThat(first.ended).startsWith("REMOVED");
         assertThat(manage("MQTT_SESSIONS", "{'client_id':'a'}").get("sessions")).isEmpty();
+    }
+
+    @Test
+    void sessionsAreFoundByUserOrAPartOfTheirIdAfterACrash() {
+        List.of("oven", "Press-7", "press-8").forEach(id -> connect(id).session.detach(false, 3_600));
+        node.loop.advance(120 * SECOND);
+        node.crash();
+        node.loop.advance(SECOND);
+
+        assertThat(manage("MQTT_SESSIONS", "{'text':'pRess'}").findValuesAsText("user_key"))
+                .containsExactly("UPress-7", "Upress-8");
+        assertThat(manage("MQTT_SESSIONS", "{'users':['Uoven']}").findValuesAsText("client_id"))
+                .containsExactly("oven");
+        assertThat(manage("MQTT_SESSIONS", "{'users':[]}").get("sessions")).isEmpty();
+    }
+
+    private void subscribeAndLeave(String clientId, String... filters) {
+        TestingAttachment device = connect(clientId);
+        List.of(filters).forEach(device::subscribe);
+        device.session.detach(false, 3_600);
+        node.loop.advance(SECOND);
+    }
+
+    private void publish(TestingAttachment publisher, String... subjects) {
+        List.of(subjects).forEach(subject -> publisher.session.publish(message(subject, subject), 1, 0, _ -> {}));
+        node.loop.advance(SECOND);
+    }
+
+    @Test
+    void theBacklogOfAnOfflineSessionIsWhatItGetsAtItsReturn() {
+        TestingAttachment publisher = connect("publisher");
+        subscribeAndLeave("all", "#");
+        subscribeAndLeave("dollar", "$x/#");
+        subscribeAndLeave("later", "b");
+        subscribeAndLeave("overlap", "a/#", "a/+");
+        publish(publisher, "a", "a.1", "a.1", "$x.1");
+        subscribeAndLeave("later", "a/#");
+        publish(publisher, "a.1", "b");
+
+        JsonNode page = manage("MQTT_SESSIONS", "");
+        assertThat(page.findValuesAsText("queued")).containsExactly("5", "1", "2", "4", "0");
+        assertThat(page.findValuesAsText("queued_exact")).containsOnly("true");
+        for (JsonNode session : page.get("sessions")) {
+            TestingAttachment device = connect(session.get("client_id").asText());
+            node.loop.advance(SECOND);
+            assertThat(device.received).hasSize(session.get("queued").asInt());
+        }
+        assertThat(manage("MQTT_SESSIONS", "").findValuesAsText("queued")).containsOnly("0");
+    }
+
+    @Test
+    void aCostlyBacklogIsGivenAsALowerBound() {
+        TestingAttachment publisher = connect("publisher");
+        // With a dollar topic in the queue, each message is compared with all 100 patterns.
+        subscribeAndLeave(
+                "wide", IntStream.range(0, 100).mapToObj(i -> "+/" + i).toArray(String[]::new));
+        subscribeAndLeave("dollar", "$x");
+        publish(publisher, Collections.nCopies(1_001, "a.1").toArray(String[]::new));
+        publish(publisher, "$x");
+
+        JsonNode session = manage("MQTT_SESSIONS", "{'client_id':'wide'}").at("/sessions/0");
+        assertThat(session.get("queued").asInt()).isEqualTo(1_000);
+        assertThat(session.get("queued_exact").asBoolean()).isFalse();
     }
 
     @Test

@@ -39,7 +39,7 @@ final class TestingAttachment implements SessionListener {
     TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId, Will will) {
         this.passTime = passTime;
         this.session = new NodeSessions(hosts, () -> MqttOptions.plain("", 0), _ -> -1)
-                .attach("A", new Attach(clientId, false, 3_600, 16, will), this);
+                .attach("A", new Attach(clientId, false, 3_600, 16, will, "U" + clientId), this);
         await(() -> attached || ended != null);
     }
 

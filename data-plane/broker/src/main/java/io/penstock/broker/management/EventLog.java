@@ -24,6 +24,7 @@ final class EventLog {
         LOGIN,
         PERMISSION,
         LIMIT,
+        MESSAGE,
         SLOW_CONSUMER,
         DISCONNECT,
         LEAF_DISCONNECT

@@ -11,6 +11,7 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.management.EventLog.Kind;
 import io.penstock.broker.ratelimit.RateLimit;
+import io.penstock.broker.transport.ErrorText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -76,6 +77,8 @@ final class RecentEvents implements BrokerEvents {
         if (error.regionMatches(true, 0, "maximum", 0, "maximum".length())
                 || error.startsWith(ClosedReason.MQTT_LIMIT_EXCEEDED.text())) {
             add(account, connection, Kind.LIMIT, error);
+        } else if (error.startsWith(ErrorText.MESSAGE_REFUSED)) {
+            add(account, connection, Kind.MESSAGE, error);
         } else if (error.startsWith(ClosedReason.MQTT_STORAGE_UNAVAILABLE.text())
                 || error.startsWith(ClosedReason.KICKED.text())) {
             add(account, connection, Kind.DISCONNECT, error);
@@ -144,6 +147,10 @@ final class RecentEvents implements BrokerEvents {
                                         Texts.lower(entry.event().kind().name())))
                         .filter(entry -> !question.has("users")
                                 || users.contains(entry.event().userKey()))
+                        .filter(entry -> !question.hasNonNull("kind")
+                                || question.get("kind")
+                                        .asText()
+                                        .equals(entry.event().connectionKind()))
                         .filter(entry -> mentions(entry.event(), text))
                         .toList();
         return Window.of(question).page(matches, this::key, this::row);

@@ -202,11 +202,19 @@ public final class MqttConnection extends UserConnection {
             int window = Math.min(
                     Delivery.LAST_SESSION_ID,
                     Math.min(connect.terms().receiveMaximum(), options().maxAckPending()));
-            Attach request = new Attach(connect.terms().clientId(), connect.cleanStart(), expirySeconds, window, will);
+            Attach request = new Attach(
+                    connect.terms().clientId(), connect.cleanStart(), expirySeconds, window, will, userKey());
             session = sessions.attach(account().name(), request, new Listener(pauseInput(), window));
         } catch (PacketException e) {
             fail(e.refusal());
         }
+    }
+
+    /** An auth callout's users have no lasting key. */
+    private String userKey() {
+        return identity().issuerKey() == null || identity().grant() != null
+                ? ""
+                : identity().user();
     }
 
     private long capped(long seconds) {

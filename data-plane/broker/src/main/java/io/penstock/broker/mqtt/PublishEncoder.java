@@ -3,7 +3,6 @@ package io.penstock.broker.mqtt;
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
-import io.penstock.broker.mqtt.port.MqttSession;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.MessageHead;
 import io.penstock.broker.transport.Content;
@@ -16,13 +15,13 @@ import java.nio.charset.StandardCharsets;
 /** Writes PUBLISH packets straight into a lane's output for one client. Any lane may call. */
 final class PublishEncoder {
     private final UserConnection connection;
-    private final MqttSession session;
+    private final AttachedClient client;
     private final boolean version5;
     private final long maxPacketBytes;
 
     PublishEncoder(AttachedClient client) {
         this.connection = client.connection();
-        this.session = client.session();
+        this.client = client;
         this.version5 = client.terms().version5();
         this.maxPacketBytes = Math.min(client.terms().maxPacketBytes(), VariableInteger.MAX);
     }
@@ -67,7 +66,7 @@ final class PublishEncoder {
         int remaining = head + content.payloadLength();
         int fixed = 1 + VariableInteger.size(remaining);
         if ((long) fixed + remaining > maxPacketBytes) {
-            session.count(Loss.DELIVERY_TOO_LARGE);
+            client.dropDelivery(Loss.DELIVERY_TOO_LARGE, subject.text(), "it exceeds the client's maximum packet size");
             return false;
         }
         Outbox outbox = from.outbox(connection);

@@ -73,6 +73,9 @@ final class Publishes {
         /** Whether the tenant's stream has stored the message. */
         boolean inStream;
 
+        /** Whether the message passed the checks on arrival, which report their own refusals. */
+        boolean admitted;
+
         boolean removesRetained() {
             return retain && message.payload().length == 0;
         }
@@ -183,6 +186,7 @@ final class Publishes {
         pending.message = message;
         pending.invalidTopic = packet.topicError == null ? null : packet.invalidTopic;
         pending.refusal = refusal;
+        pending.admitted = message != null && refusal == null;
         pending.qos = packet.qos;
         pending.packetId = packet.packetId;
         pending.retain = packet.retain;
@@ -412,6 +416,9 @@ final class Publishes {
         Refusal refusal = pending.refusal;
         if (refusal != null && !refusal.isUncertain() && pending.answer != MqttMessageType.PUBCOMP) {
             session.count(refusal.loss());
+            if (pending.admitted) {
+                client.reportRefused("Publish", pending.message.subject(), refusal.text());
+            }
         }
         if (refusal != null && closes(pending)) {
             client.closer().accept(refusal);

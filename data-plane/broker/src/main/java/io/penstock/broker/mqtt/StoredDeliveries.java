@@ -190,7 +190,7 @@ final class StoredDeliveries {
     private Match admit(Delivery delivery, MessageProperties properties) {
         String subject = delivery.message().subject();
         if (!connection.permissions().canSubscribe(subject, SubscriptionTable.queueOf(delivery.sharedFilter()))) {
-            client.session().count(Loss.DELIVERY_DENIED);
+            client.dropDelivery(Loss.DELIVERY_DENIED, subject, "this user may not subscribe to the topic");
             return null;
         }
         if (!MqttTopics.hasTopic(subject)) {

@@ -16,6 +16,7 @@ public final class ErrorText {
     public static final String AUTHENTICATION_TIMEOUT = "Authentication Timeout";
     public static final String AUTHORIZATION = "Authorization Violation";
     public static final String SLOW_CONSUMER = "Slow Consumer";
+    public static final String MESSAGE_REFUSED = "Message Refused";
     public static final String STALE = "Stale Connection";
     public static final String TLS_REQUIRED = "Secure Connection - TLS Required";
     public static final String CLIENT_PROTOCOL = "invalid client protocol";
@@ -51,6 +52,10 @@ public final class ErrorText {
 
     public static String publishDenied(String subject) {
         return "Permissions Violation for Publish to " + quote(subject);
+    }
+
+    public static String messageRefused(String action, String subject, String cause) {
+        return MESSAGE_REFUSED + " for " + action + " to " + quote(subject) + ": " + cause;
     }
 
     public static String publishRestricted(String subject, Restriction restriction) {

@@ -55,7 +55,14 @@ final class TestingQueue {
     MqttRecord.Attach connect(String client, boolean clean, long expiry, long willDelay) {
         byte[] will = willDelay < 0 ? NONE : new byte[] {7};
         return new MqttRecord.Attach(
-                client, new MqttOwner("n1", ++connections), clean, expiry, will, Math.max(0, willDelay), maxSessions);
+                client,
+                new MqttOwner("n1", ++connections),
+                clean,
+                expiry,
+                will,
+                Math.max(0, willDelay),
+                maxSessions,
+                connections % 2 == 0 ? "" : "U" + client);
     }
 
     MqttSessionState attach(String client, String... filters) {

@@ -6,5 +6,10 @@ package io.penstock.broker.mqtt.port;
  * @param expirySeconds how long the session outlives the connection, already capped by the configuration
  * @param window most deliveries that may be unacknowledged
  * @param will null for none
+ * @param userKey the subject of the client's JWT; empty without one
  */
-public record Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will) {}
+public record Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will, String userKey) {
+    public Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will) {
+        this(clientId, cleanStart, expirySeconds, window, will, "");
+    }
+}

@@ -1,16 +1,13 @@
 package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
-import io.penstock.jetstream.state.mqtt.MqttAttachment;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
-import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
@@ -18,21 +15,12 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttStreams;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Answers the control plane's requests about MQTT sessions, on the leader of the account's queue. */
 public final class MqttRequests {
-    private static final int MAX_PAGE_SESSIONS = 256;
-
-    /** A page ends once its client ids and filters have about this size. */
-    private static final int MAX_PAGE_CHARS = 64 << 10;
-
-    private record Body(
-            @JsonProperty("client_id") String clientId,
-            @JsonProperty("after") String after,
-            @JsonProperty("limit") Integer limit) {}
+    private record Body(@JsonProperty("client_id") String clientId) {}
 
     private MqttRequests() {}
 
@@ -60,49 +48,12 @@ public final class MqttRequests {
     }
 
     public static void sessions(ApiCall call, String name) throws InvalidJsonException {
-        Body body = Calls.optional(call, Body.class, false);
-        MqttSessionTable table = queue(call, name).machine().features().mqtt();
-        ObjectNode fields = JetStreamJson.object();
-        ArrayNode page = fields.putArray("sessions");
-        if (body.clientId == null) {
-            fields.put("next", fill(page, table, body));
-        } else if (table.session(body.clientId) != null) {
-            show(page.addObject(), table.session(body.clientId));
-        }
-        Responder.ok(call, ResponseTypes.STREAM_MQTT, fields);
-    }
-
-    /** Returns the cursor of the next page, or null. */
-    private static String fill(ArrayNode page, MqttSessionTable table, Body body) {
-        int limit = body.limit == null ? MAX_PAGE_SESSIONS : Math.clamp(body.limit, 1, MAX_PAGE_SESSIONS);
-        Iterator<MqttSessionState> sessions = table.sessionsFrom(body.after == null ? "" : body.after + '\0');
-        String last = null;
-        int chars = 0;
-        while (sessions.hasNext() && page.size() < limit && chars < MAX_PAGE_CHARS) {
-            MqttSessionState session = sessions.next();
-            show(page.addObject(), session);
-            last = session.name();
-            chars += last.length()
-                    + session.subscriptions().stream()
-                            .mapToInt(one -> 32 + one.filter().length())
-                            .sum();
-        }
-        return sessions.hasNext() ? last : null;
-    }
-
-    private static void show(ObjectNode fields, MqttSessionState session) {
-        MqttAttachment attachment = session.attachment();
-        fields.put("client_id", session.name())
-                .put("connected", session.owner() != null)
-                .put("in_flight", session.inFlightCount())
-                .put("has_will", attachment.will().length > 0);
-        if (attachment.expiresAt() != Long.MAX_VALUE) {
-            fields.put("expires_at", time(attachment.expiresAt()));
-        }
-        ArrayNode subscriptions = fields.putArray("subscriptions");
-        session.subscriptions()
-                .forEach(one ->
-                        subscriptions.addObject().put("filter", one.filter()).put("qos", one.qos()));
+        MqttSessionPage.Query query = Calls.optional(call, MqttSessionPage.Query.class, false);
+        StreamLeader queue = queue(call, name);
+        SlicedRequest.start(
+                call,
+                queue,
+                new MqttSessionPage(call, queue.machine().features().mqtt(), query));
     }
 
     public static void remove(ApiCall call, String name) throws InvalidJsonException {

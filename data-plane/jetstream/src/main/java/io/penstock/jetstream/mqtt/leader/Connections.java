@@ -71,7 +71,8 @@ final class Connections {
                 attach.expirySeconds(),
                 will,
                 willDelay,
-                request.maxSessions());
+                request.maxSessions(),
+                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES) ? attach.userKey() : "");
         change(attach.clientId(), record, Replies.TAKEN_OVER, outcome -> {
             if (outcome instanceof MqttOutcome.Attached attached) {
                 attached(recipient, attached.session(), attach.window(), reply);

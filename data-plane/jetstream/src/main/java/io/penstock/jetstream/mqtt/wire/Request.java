@@ -5,6 +5,7 @@ import io.penstock.broker.mqtt.port.Attach;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.mqtt.port.Will;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
@@ -60,7 +61,8 @@ public sealed interface Request {
                                         .varint(a.expirySeconds())
                                         .varint(a.window()),
                                 a.will())
-                        .varint(maxSessions);
+                        .varint(maxSessions)
+                        .text(a.userKey());
             case Resume r ->
                 Fields.writeList(
                         begin(2, 0).text(r.clientId).varint(r.window).varint(r.lastSequence),
@@ -85,15 +87,24 @@ public sealed interface Request {
         return new ByteWriter(48 + messageBytes).u8(type).varint(connection());
     }
 
+    /** The user's key comes last, because nodes of release 0.3.0 neither send nor read it. */
+    private static Connect decodeConnect(long connection, ByteReader in) {
+        String clientId = in.text();
+        boolean cleanStart = in.bool();
+        long expirySeconds = in.varint();
+        int window = (int) in.varint();
+        Will will = Fields.will(in);
+        int maxSessions = (int) in.varint();
+        String userKey = in.hasMore() ? in.text() : "";
+        return new Connect(
+                connection, new Attach(clientId, cleanStart, expirySeconds, window, will, userKey), maxSessions);
+    }
+
     static Request decode(ByteReader in) {
         int type = in.u8();
         long connection = in.varint();
         return switch (type) {
-            case 1 ->
-                new Connect(
-                        connection,
-                        new Attach(in.text(), in.bool(), in.varint(), (int) in.varint(), Fields.will(in)),
-                        (int) in.varint());
+            case 1 -> decodeConnect(connection, in);
             case 2 -> new Resume(connection, in.text(), (int) in.varint(), in.varint(), Fields.list(in, Sent::read));
             case 3 -> new Detach(connection, in.bool(), in.varint());
             case 4 -> new DropWill(connection);

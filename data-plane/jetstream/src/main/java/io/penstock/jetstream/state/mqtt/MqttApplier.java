@@ -121,7 +121,8 @@ public final class MqttApplier {
                 now,
                 record.expirySeconds(),
                 record.will(),
-                record.willDelaySeconds());
+                record.willDelaySeconds(),
+                record.userKey());
         if (kept != null) {
             return new MqttOutcome.Attached(table.attach(kept, attachment));
         }

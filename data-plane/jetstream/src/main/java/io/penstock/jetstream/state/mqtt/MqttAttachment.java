@@ -13,6 +13,7 @@ import java.util.List;
  * @param resumed whether the connection found the session there
  * @param since when it began or ended, in nanoseconds since 1970
  * @param will empty when there is none, or it has become due
+ * @param userKey the subject of the client's JWT; empty if unknown
  */
 @SuppressWarnings("ArrayRecordComponent") // The bytes are never changed or compared.
 public record MqttAttachment(
@@ -23,20 +24,26 @@ public record MqttAttachment(
         long since,
         long expirySeconds,
         byte[] will,
-        long willDelaySeconds) {
+        long willDelaySeconds,
+        String userKey) {
     private static final byte[] EMPTY = {};
     private static final int MAX_RECENT_NODES = 4;
+
+    /** Bits of the byte after the epoch. Release 0.3.0 knows only the first. */
+    private static final int HAS_OWNER = 1;
+
+    private static final int HAS_USER = 2;
 
     /** The largest interval of MQTT 5, which means for ever. */
     private static final long ENDLESS_SECONDS = 0xFFFF_FFFFL;
 
     /** A shared group has no connection and never expires. */
     static MqttAttachment ofGroup(long epoch, long now) {
-        return new MqttAttachment(epoch, null, List.of(), false, now, ENDLESS_SECONDS, EMPTY, 0);
+        return new MqttAttachment(epoch, null, List.of(), false, now, ENDLESS_SECONDS, EMPTY, 0, "");
     }
 
     MqttAttachment ended(long now, long expiry) {
-        return new MqttAttachment(epoch, null, recent, resumed, now, expiry, will, willDelaySeconds);
+        return new MqttAttachment(epoch, null, recent, resumed, now, expiry, will, willDelaySeconds, userKey);
     }
 
     List<MqttOwner> recentWith(MqttOwner next) {
@@ -54,7 +61,7 @@ public record MqttAttachment(
     }
 
     MqttAttachment withoutWill() {
-        return new MqttAttachment(epoch, owner, recent, resumed, since, expirySeconds, EMPTY, 0);
+        return new MqttAttachment(epoch, owner, recent, resumed, since, expirySeconds, EMPTY, 0, userKey);
     }
 
     /** When the session ends; {@link Long#MAX_VALUE} while it is connected or if it never does. */
@@ -72,24 +79,30 @@ public record MqttAttachment(
     }
 
     void encode(ByteWriter out) {
-        out.varint(epoch).bool(owner != null);
+        out.varint(epoch).u8((owner == null ? 0 : HAS_OWNER) | (userKey.isEmpty() ? 0 : HAS_USER));
         if (owner != null) {
             owner.encode(out);
         }
         Lists.encode(out, recent, each -> each.encode(out));
         out.bool(resumed).varint(since).varint(expirySeconds);
         out.block(will).varint(willDelaySeconds);
+        if (!userKey.isEmpty()) {
+            out.text(userKey);
+        }
     }
 
     static MqttAttachment decode(ByteReader in) {
+        long epoch = in.varint();
+        int flags = in.u8();
         return new MqttAttachment(
-                in.varint(),
-                in.bool() ? MqttOwner.decode(in) : null,
+                epoch,
+                (flags & HAS_OWNER) != 0 ? MqttOwner.decode(in) : null,
                 Lists.decode(in, MqttOwner::decode),
                 in.bool(),
                 in.varint(),
                 in.varint(),
                 in.block(),
-                in.varint());
+                in.varint(),
+                (flags & HAS_USER) != 0 ? in.text() : "");
     }
 }

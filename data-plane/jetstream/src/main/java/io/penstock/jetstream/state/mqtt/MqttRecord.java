@@ -46,6 +46,7 @@ public sealed interface MqttRecord {
      * @param expirySeconds how long the session outlives the connection
      * @param will opaque here; empty for none
      * @param maxSessions the account's bound on sessions and shared groups
+     * @param userKey empty if unknown; any other needs cluster version 10
      */
     record Attach(
             String clientId,
@@ -54,17 +55,32 @@ public sealed interface MqttRecord {
             long expirySeconds,
             byte[] will,
             long willDelaySeconds,
-            int maxSessions)
+            int maxSessions,
+            String userKey)
             implements MqttRecord {
+        public Attach(
+                String clientId,
+                MqttOwner owner,
+                boolean cleanStart,
+                long expirySeconds,
+                byte[] will,
+                long willDelaySeconds,
+                int maxSessions) {
+            this(clientId, owner, cleanStart, expirySeconds, will, willDelaySeconds, maxSessions, "");
+        }
+
         @Override
         public void encode(ByteWriter out) {
-            out.u8(1).text(clientId);
+            out.u8(userKey.isEmpty() ? 1 : 17).text(clientId);
             owner.encode(out);
             out.bool(cleanStart)
                     .varint(expirySeconds)
                     .block(will)
                     .varint(willDelaySeconds)
                     .varint(maxSessions);
+            if (!userKey.isEmpty()) {
+                out.text(userKey);
+            }
         }
     }
 
@@ -210,9 +226,16 @@ public sealed interface MqttRecord {
     static MqttRecord decode(ByteReader in) {
         int code = in.u8();
         return switch (code) {
-            case 1 ->
-                new Attach(in.text(), MqttOwner.decode(in), in.bool(), in.varint(), in.block(), in.varint(), (int)
-                        in.varint());
+            case 1, 17 ->
+                new Attach(
+                        in.text(),
+                        MqttOwner.decode(in),
+                        in.bool(),
+                        in.varint(),
+                        in.block(),
+                        in.varint(),
+                        (int) in.varint(),
+                        code == 1 ? "" : in.text());
             case 2 -> new Detach(in.varint(), in.varint(), in.bool(), in.varint() - 1);
             case 3 ->
                 new Subscribe(in.varint(), in.varint(), Lists.decode(in, MqttSubscription::decode), (int) in.varint());

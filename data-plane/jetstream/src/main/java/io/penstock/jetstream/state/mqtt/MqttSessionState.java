@@ -254,6 +254,7 @@ public final class MqttSessionState {
                 + (long) attachment.recent().size() * ENCODED_OWNER_BYTES
                 + ENCODED_FIXED_BYTES
                 + name.length()
+                + attachment.userKey().length()
                 + attachment.will().length
                 + subscriptionBytes;
     }
