@@ -2,6 +2,9 @@ package catalog
 
 import (
 	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
 	"strings"
 	"time"
 
@@ -67,11 +70,13 @@ func validateDevice(config kind.Values) []engine.Fault {
 	return []engine.Fault{{Attr: "publish", Text: "Give at least one topic filter in publish or subscribe."}}
 }
 
-func planDevice(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
+func planDevice(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	if step.State != nil {
 		if why := dueFor(step, env.Time(), "issued_at", "password", "ttl"); why != "" {
 			open(step, "password", "short_password", "issued_at", "expires_at")
 			step.Warnings = append(step.Warnings, "The password is rotated: "+why+".")
+		} else if warning := checkStoredPassword(ctx, env, step.State); warning != "" {
+			step.Warnings = append(step.Warnings, warning)
 		}
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
@@ -83,6 +88,47 @@ func planDevice(_ context.Context, env *engine.Env, step *engine.PlanStep) error
 		step.Plan["password"], step.Plan["short_password"] = nil, nil
 	}
 	return nil
+}
+
+// checkStoredPassword warns of a password in the state that has ended or is about to be revoked. It plans no
+// rotation, because that would revoke the newer password, which the device may already use.
+func checkStoredPassword(ctx context.Context, env *engine.Env, state kind.Values) string {
+	jti := jwtID(textOf(state, "password"))
+	if jti == "" || env.Ready() != nil {
+		return ""
+	}
+	subject := fmt.Sprintf("The password of device %s in the state", textOf(state, "name"))
+	const remedy = " To store a new one, change a value in keepers, or replace the resource. Either ends the device's other passwords."
+	for issuance, err := range env.Client.Pages(ctx, "/v1/users/"+textOf(state, "id")+"/issuances", nil) {
+		switch {
+		case err != nil:
+			return fmt.Sprintf("%s could not be checked: %v", subject, err)
+		case api.Text(issuance, "jti") != jti:
+			continue
+		case api.Text(issuance, "state") == "expired":
+			return subject + " has expired." + remedy
+		case isVoid(issuance):
+			return subject + " was rotated or revoked outside Terraform and no longer works." + remedy
+		case api.Text(issuance, "revoke_at") != "":
+			return subject + " was rotated outside Terraform and stops working at " + api.Text(issuance, "revoke_at") + "." + remedy
+		default:
+			return ""
+		}
+	}
+	return subject + " is not among those issued to it." + remedy
+}
+
+// jwtID returns a JWT's jti, or "" for other text.
+func jwtID(token string) string {
+	parts := strings.Split(token, ".")
+	if len(parts) != 3 {
+		return ""
+	}
+	var claims api.Object
+	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil {
+		return ""
+	}
+	return api.Text(claims, "jti")
 }
 
 func createDevice(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, _ api.Object) (*api.Answer, error) {
