@@ -73,10 +73,16 @@ test('a device made in the console publishes, gets a command sent while it was o
   expect(await owner.call('GET', `${streams}/DEVICES`)).toMatchObject({ state: { messages: '1' } });
   expect(await shell(`${subscribe} -E`)).toBe('');
   await store(addresses().client, owner.creds, '$MQTT.send.commands.Press-7.stop', 'now');
+  await page.getByRole('link', { name: 'Press-7' }).click();
+  await expect(page.getByText('Queued messages: 1')).toBeVisible();
+  await expect(page.getByRole('table', { name: 'Recent refusals' })).toContainText('devices/other/test');
+  expect(await seriousFindings(page)).toEqual([]);
+  await page.goBack();
   expect(await shell(`${subscribe} -C 1`)).toBe('commands/Press-7/stop now\n');
 
   await page.getByRole('tab', { name: 'Queue' }).click();
-  await expect(page.getByRole('table')).toContainText('publish_denied');
+  await expect(page.getByRole('table', { name: 'Dropped' })).toContainText('publish_denied');
+  await expect(page.getByRole('row', { name: 'devices/other/test' })).toContainText('Press-7');
   await page.getByRole('tab', { name: 'Sessions' }).click();
   await expect(page.getByRole('row', { name: /press-7/ })).toContainText('Offline');
   expect(await seriousFindings(page)).toEqual([]);
@@ -89,9 +95,12 @@ test('a device made in the console publishes, gets a command sent while it was o
   await expect(page.getByText('No retained message yet')).toBeVisible();
 
   await page.getByRole('tab', { name: 'Devices' }).click();
+  await page.getByRole('link', { name: 'Press-7' }).click();
+  await expect(page.getByRole('heading', { name: 'Press-7' })).toBeVisible();
   await page.getByRole('button', { name: 'More actions: Press-7' }).click();
   await page.getByRole('menuitem', { name: 'Delete device' }).click();
   await confirmByName(page, 'Delete device', 'Press-7');
+  await expect(page.getByText('No device yet')).toBeVisible();
   await takesEffect(() => shell(publish), /^$/, /not authori[sz]ed|bad user name/i);
   await owner.context.close();
 });

@@ -1,7 +1,8 @@
 import { CONNECTION, SITE } from '../../testing/responses/links';
+import { DEVICE } from '../../testing/responses/mqtt';
 import { A, opens, type Shot } from './shot';
 
-const tableShown: NonNullable<Shot['act']> = (page) => page.getByRole('tabpanel').locator('caption').waitFor();
+const tableShown: NonNullable<Shot['act']> = (page) => page.getByRole('tabpanel').locator('caption').first().waitFor();
 
 /** Connections, edge sites and MQTT. */
 export const LINKS: readonly Shot[] = [
@@ -25,6 +26,7 @@ export const LINKS: readonly Shot[] = [
       await page.getByText('I have stored it').first().waitFor();
     },
   },
+  { name: 'mqtt-device', path: `${A}/mqtt/devices/${DEVICE.id}` },
   { name: 'mqtt-sessions', path: `${A}/mqtt?tab=sessions`, act: tableShown },
   { name: 'mqtt-retained', path: `${A}/mqtt?tab=retained`, act: tableShown },
   { name: 'mqtt-queue', path: `${A}/mqtt?tab=queue`, act: tableShown },

@@ -6051,6 +6051,8 @@ export interface components {
             /** @example iss_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             issuance_id: string | null;
             public_key: string;
+            /** @description Whether the user is an MQTT device that still exists. */
+            is_device: boolean;
         };
         ConnectionDetail: {
             connection: components["schemas"]["Connection"];
@@ -6062,9 +6064,11 @@ export interface components {
         ConnectionEvent: {
             id: string;
             /** @enum {string} */
-            type: "login" | "permission" | "limit" | "slow_consumer" | "disconnect";
+            type: "login" | "permission" | "limit" | "message" | "slow_consumer" | "disconnect";
             /** @description The broker's words. */
             reason: string;
+            /** @description For an MQTT client, the subject in `reason` as a topic or filter. */
+            topic: string | null;
             /** @enum {string} */
             kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
@@ -8676,7 +8680,7 @@ export interface components {
         /** @description The passwords and the commands are only in the first answer. */
         MqttDeviceResult: {
             device: components["schemas"]["MqttDevice"];
-            /** @description Null when the service has no MQTT listener. */
+            /** @description In the home region, or another while that is down. Null when the service has no MQTT listener. */
             mqtt_url: string | null;
             username: string;
             /** @description A bearer JWT. */
@@ -8770,6 +8774,12 @@ export interface components {
         };
         MqttSession: {
             client_id: string;
+            /**
+             * @description The device that connected last. Null for other users, for a session unused since release 0.3, and without `credentials:read`.
+             * @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            device_id: string | null;
+            device_name: string | null;
             connected: boolean;
             /**
              * Format: date-time
@@ -8777,6 +8787,13 @@ export interface components {
              */
             expires_at: string | null;
             subscriptions: components["schemas"]["MqttSubscription"][];
+            /**
+             * Format: int64
+             * @description Not yet sent to the client. Messages of shared subscriptions are not counted.
+             */
+            queued_messages: number;
+            /** @description False if counting stopped early, so that `queued_messages` is a lower bound. */
+            queued_messages_exact: boolean;
             /**
              * Format: int64
              * @description Sent to the client and not yet acknowledged.
@@ -12518,8 +12535,8 @@ export interface operations {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description `refusal` is every type but `disconnect`. */
-                "filter[type]"?: "refusal" | "login" | "permission" | "limit" | "slow_consumer" | "disconnect";
+                /** @description `refusal` is every type but `disconnect`. `message` is a refused MQTT message. */
+                "filter[type]"?: "refusal" | "login" | "permission" | "limit" | "message" | "slow_consumer" | "disconnect";
                 /** @description A part of the reason, user, client's name or address, in any case. */
                 "filter[text]"?: string;
                 /** @description Only those of this user. */
@@ -12528,6 +12545,8 @@ export interface operations {
                 "filter[issuance]"?: string;
                 /** @description Only those on this node. */
                 "filter[node]"?: string;
+                /** @description Only this kind. */
+                "filter[kind]"?: "client" | "websocket" | "leaf" | "mqtt";
             };
             header?: never;
             path: {
@@ -14545,6 +14564,8 @@ export interface operations {
             query?: {
                 /** @description Only the one of this name. */
                 "filter[name]"?: components["parameters"]["FilterName"];
+                /** @description A part of the name, in any case. */
+                "filter[text]"?: string;
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
             };
@@ -14690,6 +14711,10 @@ export interface operations {
                 client_id?: string;
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description A part of the client id, in any case. */
+                "filter[text]"?: string;
+                /** @description Only those of the device with this id. */
+                "filter[device]"?: string;
             };
             header?: never;
             path: {

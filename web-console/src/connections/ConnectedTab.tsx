@@ -10,6 +10,7 @@ import { SelectField } from '../ui/FormFields';
 import { Listing } from '../ui/Listing';
 import { MoreRows } from '../ui/MoreRows';
 import { Empty } from '../ui/states';
+import { UserName } from './DeviceLink';
 import { AddressField, MissingNodes, useAddress, UserField } from './parts';
 import { clientName, KINDS, roundTrip, software } from './words';
 
@@ -51,16 +52,16 @@ const COLUMNS: Column<Connection>[] = [
     header: 'User',
     cellClassName: 'mono break',
     sortFirst: 'asc',
-    cell: (row) => row.credential.user_name,
+    cell: (row) => <UserName credential={row.credential} />,
   },
   { id: 'ip', header: 'Address', className: 'from-desk', cellClassName: 'mono', cell: (row) => row.ip },
   { id: 'node', header: 'Node', className: 'from-wide', cellClassName: 'mono', cell: (row) => row.node },
   figure('connected_at', 'Connected', 'from-desk', (row) => <Ago time={row.connected_at} />),
   figure('rtt', 'Round trip', 'from-wide', (row) => roundTrip(row.rtt)),
-  figure('subscriptions', 'Subs', '', (row) => count(row.subscriptions)),
+  figure('subscriptions', 'Subscriptions', '', (row) => count(row.subscriptions)),
   figure('in_messages', 'Published', 'from-desk', (row) => shortCount(row.in_messages)),
   figure('out_messages', 'Received', 'from-desk', (row) => shortCount(row.out_messages)),
-  figure('pending_bytes', 'Pending', 'from-wide', (row) => bytes(row.pending_bytes)),
+  figure('pending_bytes', 'Pending bytes', 'from-wide', (row) => bytes(row.pending_bytes)),
 ];
 
 function filtersOf({ q, user, kind, subject, consumer }: ConnectionsSearch): ConnectionQuery {
@@ -99,7 +100,7 @@ export function ConnectedTab() {
     <>
       <Filters />
       <MissingNodes missing={pages.missing} />
-      <Listing query={pages} what="connections" columns={['Client', 'User', 'Subs']} empty={empty}>
+      <Listing query={pages} what="connections" columns={['Client', 'User', 'Subscriptions']} empty={empty}>
         {(rows) => (
           <>
             <DataTable
@@ -113,7 +114,7 @@ export function ConnectedTab() {
               className={pages.isPlaceholderData ? 'stale-values' : undefined}
             />
             <MoreRows pages={pages}>
-              <span className="to-end">{count(pages.total ?? 0)} in all</span>
+              <span className="to-end">{count(pages.total ?? 0)} in total</span>
             </MoreRows>
           </>
         )}

@@ -16,6 +16,7 @@ import { ShortKey } from '../ui/ShortKey';
 import { Note } from '../ui/states';
 import { SubjectChip } from '../ui/SubjectChip';
 import { ConnectedWith } from './ConnectedWith';
+import { UserName } from './DeviceLink';
 import { useAddress } from './parts';
 import { clientName, KINDS, roundTrip, software } from './words';
 
@@ -94,17 +95,17 @@ export function ConnectionDialog({ id }: { id: string }) {
 function Detail({ account, detail }: { account: string; detail: ConnectionDetail }) {
   const { connection: it, subscriptions, consumers } = detail;
   const facts: Record<string, React.ReactNode> = {
-    User: <span className="mono">{it.credential.user_name}</span>,
+    User: <UserName credential={it.credential} />,
     'Public key': <ShortKey text={it.credential.public_key} what="public key" />,
     Client: `${software(it)}, ${KINDS[it.kind]}`,
-    From: `${it.ip}, port ${it.port}, ${it.tls_version ? `TLS ${it.tls_version}` : 'without TLS'}`,
+    Address: `${it.ip}, port ${it.port}, ${it.tls_version ? `TLS ${it.tls_version}` : 'without TLS'}`,
     Node: [it.node, it.cluster].filter(Boolean).join(' in '),
     Connected: <Ago time={it.connected_at} />,
     'Last active': <Ago time={it.last_active_at} />,
     'Round trip': roundTrip(it.rtt),
     Published: `${plural(BigInt(it.in_messages), 'message')}, ${bytes(it.in_bytes)}`,
     Received: `${plural(BigInt(it.out_messages), 'message')}, ${bytes(it.out_bytes)}`,
-    'Waiting to be read': bytes(it.pending_bytes),
+    'Pending bytes': bytes(it.pending_bytes),
   };
   if (consumers.length) {
     facts['Pulls from'] = (

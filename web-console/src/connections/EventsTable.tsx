@@ -6,17 +6,19 @@ import { Ago } from '../ui/Ago';
 import { type Column, DataTable } from '../ui/DataTable';
 import { StateMark } from '../ui/StateMark';
 import './connections.css';
-import { clientName, EVENT_TYPES, refusedSubject } from './words';
+import { UserName } from './DeviceLink';
+import { clientName, EVENT_TYPES, reasonText, refusedSubject } from './words';
 
 function Reason({ account, event }: { account: string; event: ConnectionEvent }) {
   const { state, word } = EVENT_TYPES[event.type];
-  const question = refusedSubject(event.reason);
+  const question = event.type === 'permission' ? refusedSubject(event.reason) : null;
   const user = event.credential.user_id;
   return (
     <span className="two-lines">
       <StateMark state={state}>{word}</StateMark>
+      {event.topic ? <span className="mono break">{event.topic}</span> : null}
       <span className="small ink2">
-        {event.reason}{' '}
+        {reasonText(event)}{' '}
         {question && user ? (
           <Link to="/accounts/$account/connections" params={{ account }} search={{ tab: 'check', user, ...question }}>
             Which rule?
@@ -40,7 +42,7 @@ export function EventsTable({ account, events, caption, brief }: Props) {
     const more: Column<ConnectionEvent>[] = [
       { id: 'ip', header: 'Address', className: 'from-desk', cellClassName: 'mono', cell: (row) => row.ip },
       { id: 'node', header: 'Node', className: 'from-wide', cellClassName: 'mono', cell: (row) => row.node },
-      { id: 'count', header: 'Times', className: 'num from-desk', cell: (row) => count(row.count) },
+      { id: 'count', header: 'Count', className: 'num from-desk', cell: (row) => count(row.count) },
     ];
     return [
       {
@@ -55,13 +57,15 @@ export function EventsTable({ account, events, caption, brief }: Props) {
         cellClassName: 'client-cell',
         cell: (row) => (
           <span className="two-lines">
-            <span className="mono cut">{row.credential.user_name}</span>
+            <span className="mono cut">
+              <UserName credential={row.credential} />
+            </span>
             <span className="tiny ink3 cut">{clientName(row)}</span>
           </span>
         ),
       },
       ...(brief ? [] : more),
-      { id: 'time', header: 'Last', className: 'num nowrap', cell: (row) => <Ago time={row.last_at} /> },
+      { id: 'time', header: 'Last seen', className: 'num nowrap', cell: (row) => <Ago time={row.last_at} /> },
     ];
   }, [account, brief]);
   return <DataTable caption={caption} columns={columns} rows={events} rowId={(row) => row.id} />;

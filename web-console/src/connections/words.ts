@@ -13,6 +13,7 @@ export const EVENT_TYPES: Record<ConnectionEvent['type'], Finding> = {
   login: { state: 'fault', word: 'Login refused' },
   permission: { state: 'fault', word: 'Not permitted' },
   limit: { state: 'watch', word: 'Limit' },
+  message: { state: 'fault', word: 'Message refused' },
   slow_consumer: { state: 'watch', word: 'Slow consumer' },
   disconnect: { state: 'stale', word: 'Disconnected' },
 };
@@ -40,6 +41,12 @@ export function refusedSubject(reason: string): { action: string; subject: strin
     subject: plain(subject),
     ...(queue ? { queue: plain(queue) } : {}),
   };
+}
+
+/** The broker's reason. Where a topic is shown beside it, the subject is left out. */
+export function reasonText({ reason, topic }: ConnectionEvent): string {
+  const found = topic ? / for (Publish|Subscription|Delivery) to "(?:[^"\\]|\\.)*"(.*)$/.exec(reason) : null;
+  return found ? `${found[1]} refused${found[2]}.` : reason;
 }
 
 function origin({ rule, signing_key_group_name: group }: AccessCheck): string {

@@ -5,6 +5,7 @@ import { useRefresh } from '../api/queries';
 import type { CredentialResult, SigningKeyGroup, User } from '../api/types';
 import type { FormUnit } from '../lib/duration';
 import { looksLikeSeed, userKeyProblem } from './nkey';
+import { userNameProblem } from '../lib/names';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { Dialog } from '../ui/Dialog';
@@ -39,9 +40,8 @@ const DAYS = '90';
 
 function nameProblem(name: string, taken: readonly string[]): string | null {
   if (name.trim() === '') return 'A name is needed: it tells later which client this is.';
-  if (name.trim().length > 120) return 'A name has 120 characters at most.';
   if (taken.includes(name.trim())) return `${name.trim()} exists already. Issue to it from its row, or choose another name.`;
-  return null;
+  return userNameProblem(name.trim());
 }
 
 export function CreateDialog({ opened, onClose, account, groups, forUser, takenNames, onIssued }: Props) {
@@ -190,8 +190,8 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
           value={kind}
           onChange={setKind}
           options={[
-            { value: 'generated', label: 'Make one, show it once' },
-            { value: 'own', label: 'I have a key: give me the JWT' },
+            { value: 'generated', label: 'Generate a key' },
+            { value: 'own', label: 'I have a key' },
           ]}
           help={kind === 'generated' ? 'You download a .creds file. The seed in it is not kept here.' : 'Your seed never leaves your machine. You get a JWT for its public key.'}
         />
@@ -230,7 +230,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
             </div>
           </>
         ) : null}
-        <DurationField label="Ends after" placeholder="" value={ttl} onChange={setTtl} unit={unit} onUnit={setUnit} error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected." />
+        <DurationField label="Expires after" placeholder="" value={ttl} onChange={setTtl} unit={unit} onUnit={setUnit} error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected." />
         {forUser ? null : (
           <CheckField checked={rates !== null} onChange={(on) => setRates(on ? toRateForm(NO_RATES) : null)} text="Limit its rates" help="They hold on each node, beside the account's." />
         )}

@@ -89,7 +89,7 @@ export function CredentialsPage() {
       <div role="tabpanel" id={`${id}-panel`} aria-labelledby={`${id}-${tab}`} style={{ marginTop: 12 }}>
         {tab === 'Users' ? (
           users.isPending ? (
-            <Loading what="users" columns={['User', 'State', 'Ends']} />
+            <Loading what="users" columns={['User', 'State', 'Expires']} />
           ) : users.error && !users.data ? (
             <ErrorPanel what="Users could not be read" error={asApiError(users.error)} safe="Clients with a valid credential are not affected." onRetry={() => void users.refetch()} />
           ) : list.length === 0 ? (

@@ -115,7 +115,7 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
       />
       <PlainField label="Description" optional value={description} onChange={setDescription} />
       <PresetFields account={account} presets={presets} onChange={setPresets} />
-      <More title="Further subjects and exceptions" open={lists.some((subjects) => subjects.length > 0)}>
+      <More title="Custom allow and deny rules" open={lists.some((subjects) => subjects.length > 0)}>
         <div className="stack">
           {LISTS.map(([side, list, label], at) => (
             <Field key={label} label={label} optional error={listProblems[at]}>

@@ -167,7 +167,7 @@ export function ReadyDialog({ issued, account, group, onDone }: Props) {
             <dd><SubjectRights group={group} side="subscribe" /></dd>
           </>
         ) : null}
-        <dt>Ends</dt>
+        <dt>Expires</dt>
         <dd>{issued.issuance.expires_at ? `${dateTime(issued.issuance.expires_at, zone)}, ${fromNow(issued.issuance.expires_at, now)}` : 'never'}</dd>
       </dl>
       {connected ? (

@@ -50,7 +50,7 @@ export function RevocationsTab({ account, query, issuances, blocked }: Props) {
       <Listing
         query={query}
         what="revocations"
-        columns={['Key', 'Issued until', 'Needed until']}
+        columns={['Key', 'Issued up to', 'Kept until']}
         empty={
           <Empty title="No revocation in force" drawing={false}>
             <p className="ink2">A revocation voids every JWT of a key that was issued until a time. Revoking a user, above, makes them for all its keys.</p>
@@ -70,9 +70,9 @@ export function RevocationsTab({ account, query, issuances, blocked }: Props) {
                 <tr>
                   <th>Key</th>
                   <th className="from-desk">User</th>
-                  <th className="num">Issued until</th>
-                  <th className="num from-desk">Needed until</th>
-                  <th className="from-desk from-1060">Why</th>
+                  <th className="num">Issued up to</th>
+                  <th className="num from-desk">Kept until</th>
+                  <th className="from-desk from-1060">Reason</th>
                   <th>
                     <span className="vh">Actions</span>
                   </th>
@@ -161,7 +161,7 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
       }}
     >
       <Choice
-        label="Which"
+        label="Scope"
         value={which}
         onChange={setWhich}
         options={[
@@ -185,8 +185,8 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
           placeholder="U…"
         />
       ) : null}
-      <TimeField label="Issued until" optional value={before} onChange={setBefore} error={wrongTime} placeholder="now" help="JWTs issued later stay good." />
-      <PlainField label="Why" optional value={reason} onChange={setReason} help="Kept with the revocation and in the audit log." />
+      <TimeField label="Issued up to" optional value={before} onChange={setBefore} error={wrongTime} placeholder="now" help="JWTs issued later stay good." />
+      <PlainField label="Reason" optional value={reason} onChange={setReason} help="Kept with the revocation and in the audit log." />
     </FormDialog>
   );
 }

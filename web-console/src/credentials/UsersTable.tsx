@@ -2,6 +2,7 @@ import { Fragment, useState } from 'react';
 import { asApiError } from '../api/error';
 import { useUserIssuances } from '../api/queries';
 import type { Issuance, User } from '../api/types';
+import { DeviceLink } from '../connections/DeviceLink';
 import { dateTime, exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useNow } from '../lib/use-now';
@@ -20,16 +21,16 @@ const DAY = 86_400_000;
 
 function userState(user: User, now: number): [State, string] {
   if (user.state === 'revoked') return ['held', 'revoked'];
-  if (user.issuance_count === 0) return ['stale', 'nothing issued'];
-  if (user.expires_at && Date.parse(user.expires_at) <= now) return ['fault', 'ended'];
-  if (user.expires_at && Date.parse(user.expires_at) - now < 7 * DAY) return ['watch', 'ends soon'];
+  if (user.issuance_count === 0) return ['stale', 'no credential'];
+  if (user.expires_at && Date.parse(user.expires_at) <= now) return ['fault', 'expired'];
+  if (user.expires_at && Date.parse(user.expires_at) - now < 7 * DAY) return ['watch', 'expires soon'];
   return ['steady', 'active'];
 }
 
 const ISSUANCE_STATE: Record<string, [State, string]> = {
   pending: ['work', 'being issued'],
   active: ['steady', 'active'],
-  expired: ['held', 'ended'],
+  expired: ['held', 'expired'],
   revoked: ['held', 'revoked'],
   failed: ['fault', 'not issued'],
 };
@@ -46,7 +47,7 @@ export function IssuanceTable({ rows, withUser }: { rows: readonly Issuance[]; w
           <th>Public key</th>
           <th>State</th>
           <th className="num from-desk">Issued</th>
-          <th className="num">Ends</th>
+          <th className="num">Expires</th>
           <th className="num from-desk">First connected</th>
           <th className="num from-desk from-1060">Last connected</th>
           <th>
@@ -87,7 +88,7 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
   const query = useUserIssuances(user.id, true);
   return (
     <div className="stack" style={{ padding: '10px 0 14px 18px' }}>
-      {query.isPending ? <Loading what={`what was issued to ${user.name}`} columns={['Public key', 'State', 'Ends']} rows={1} /> : null}
+      {query.isPending ? <Loading what={`what was issued to ${user.name}`} columns={['Public key', 'State', 'Expires']} rows={1} /> : null}
       {query.error && !query.data ? <ErrorPanel what="Issued credentials could not be read" error={asApiError(query.error)} onRetry={() => void query.refetch()} /> : null}
       {query.data ? <IssuanceTable rows={query.data} /> : null}
       <UserRateLimits user={user} />
@@ -99,6 +100,11 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
         <Button size="compact" look="danger" onClick={onRevoke} blocked={user.state === 'revoked' ? 'Revoked already.' : null}>
           Revoke user
         </Button>
+        {user.signing_key_group_name === 'mqtt-devices' ? (
+          <DeviceLink id={user.id} className="small">
+            Open the device
+          </DeviceLink>
+        ) : null}
       </div>
     </div>
   );
@@ -127,7 +133,7 @@ export function UsersTable({ users, onIssue, onRevoke }: Props) {
           <th className="from-desk">Group</th>
           <th>State</th>
           <th className="num from-desk">Issued</th>
-          <th className="num">Ends</th>
+          <th className="num">Expires</th>
           <th className="num from-desk">Last connected</th>
         </tr>
       </thead>
@@ -153,7 +159,7 @@ export function UsersTable({ users, onIssue, onRevoke }: Props) {
                   ) : (
                     <>
                       {user.last_issued_at ? fromNow(user.last_issued_at, now) : '–'}
-                      {user.issuance_count > 1 ? <span className="ink3">, {user.issuance_count} in all</span> : null}
+                      {user.issuance_count > 1 ? <span className="ink3">, {user.issuance_count} in total</span> : null}
                     </>
                   )}
                 </td>

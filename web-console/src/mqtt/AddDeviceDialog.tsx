@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { useHere } from '../frame/here';
+import { userNameProblem } from '../lib/names';
 import { FormDialog } from '../ui/FormDialog';
 import { PlainField } from '../ui/FormFields';
 import { useCreateDevice } from './api';
@@ -10,7 +11,7 @@ import { missingTopic, readTopics, TopicFields, type TopicTexts } from './TopicF
 export function AddDeviceDialog({ account, onClose }: { account: string; onClose: () => void }) {
   const [name, setName] = useState('');
   const [typed, setTyped] = useState<Partial<TopicTexts>>({});
-  const [made, setMade] = useState<{ password: string; commands: string[] } | null>(null);
+  const [made, setMade] = useState<{ password: string; url: string | null; commands: string[] } | null>(null);
   const bearerAllowed = useHere().account.limits.bearer_tokens_allowed;
   const create = useCreateDevice(account);
   if (made) return <PasswordDialog account={account} name={name} {...made} onDone={onClose} />;
@@ -35,7 +36,7 @@ export function AddDeviceDialog({ account, onClose }: { account: string; onClose
       title="Add device"
       lead="You get a password that lasts a year and works only over MQTT, for these topics."
       act="Add device"
-      blocked={name ? missingTopic(texts) : 'Give the device a name.'}
+      blocked={name ? (userNameProblem(name) ?? missingTopic(texts)) : 'Give the device a name.'}
       call={create.call}
       onSubmit={submit}
     >

@@ -98,7 +98,7 @@ export function DiscardDialog({ account, letter, onClose }: Props) {
       danger
       onClose={onClose}
       title={letter ? 'Discard this dead letter' : 'Discard all dead letters'}
-      act="Discard for good"
+      act="Discard permanently"
       call={discard.call}
       onSubmit={() => discard.mutate(selection(letter), { onSuccess: finished })}
     >

@@ -13,12 +13,14 @@ interface PasswordProps {
   account: string;
   name: string;
   password: string;
+  /** The address that the commands use. */
+  url?: string | null;
   commands?: readonly string[];
   onDone: () => void;
 }
 
-export function PasswordDialog({ account, name, password, commands = [], onDone }: PasswordProps) {
-  const url = useConnectInfo(account).data?.mqtt_url;
+export function PasswordDialog({ account, name, password, url, commands = [], onDone }: PasswordProps) {
+  const accountUrl = useConnectInfo(account).data?.mqtt_url;
   return (
     <SecretDialog
       title={
@@ -34,7 +36,7 @@ export function PasswordDialog({ account, name, password, commands = [], onDone 
     >
       <dl className="pairs">
         <dt>Address</dt>
-        <dd className="mono">{url ?? '–'}</dd>
+        <dd className="mono">{url ?? accountUrl ?? '–'}</dd>
         <dt>User name</dt>
         <dd className="mono">{name}</dd>
         <dt>Client id</dt>
@@ -80,7 +82,7 @@ export function EditTopicsDialog({ device, onClose }: Props) {
 const OVERLAPS = [
   { value: '72h', label: 'In 3 days' },
   { value: '720h', label: 'In 30 days' },
-  { value: '0s', label: 'At once' },
+  { value: '0s', label: 'Now' },
 ];
 
 export function NewPasswordDialog({ device, onClose }: Props) {
@@ -103,12 +105,12 @@ export function NewPasswordDialog({ device, onClose }: Props) {
       call={issue.call}
       onSubmit={() => issue.mutate(overlap, { onSuccess: issued })}
     >
-      <Choice label="Revoke the present password" value={overlap} options={OVERLAPS} onChange={setOverlap} />
+      <Choice label="Revoke the current password" value={overlap} options={OVERLAPS} onChange={setOverlap} />
     </FormDialog>
   );
 }
 
-export function DeleteDeviceDialog({ device, onClose }: Props) {
+export function DeleteDeviceDialog({ device, onClose, onDeleted }: Props & { onDeleted?: () => void }) {
   const remove = useDeleteDevice(device);
   const last = device.last_connected_at;
   return (
@@ -122,6 +124,7 @@ export function DeleteDeviceDialog({ device, onClose }: Props) {
       onConfirm={async () => {
         await remove.mutateAsync();
         noteDone(`Device ${device.name} deleted.`);
+        onDeleted?.();
       }}
     />
   );

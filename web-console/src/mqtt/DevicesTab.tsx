@@ -1,5 +1,6 @@
 import { Menu } from '@mantine/core';
 import { useState } from 'react';
+import { DeviceLink } from '../connections/DeviceLink';
 import { useDenied } from '../frame/permissions';
 import { Ago } from '../ui/Ago';
 import { type Column, DataTable } from '../ui/DataTable';
@@ -18,9 +19,13 @@ const COLUMNS: Column<Device>[] = [
     id: 'name',
     header: 'Device',
     cellClassName: 'mqtt-text',
-    cell: ({ name, state }) => (
+    cell: ({ id, name, state }) => (
       <>
-        <div className="mono bold">{name}</div>
+        <div>
+          <DeviceLink id={id} className="resource">
+            {name}
+          </DeviceLink>
+        </div>
         {state === 'active' ? null : <StateMark state="held">{state}</StateMark>}
       </>
     ),
@@ -46,14 +51,14 @@ const COLUMNS: Column<Device>[] = [
   },
   {
     id: 'expires',
-    header: 'Password ends',
+    header: 'Password expiry',
     className: 'num from-desk',
     cell: (row) => (row.expires_at ? <Ago time={row.expires_at} /> : '–'),
   },
 ];
 
 export function DevicesTab({ account, add }: { account: string; add: React.ReactNode }) {
-  const { search, field } = useSearchField('Exact name');
+  const { search, field } = useSearchField('Search', 'Device name');
   const devices = useDevices(account, search);
   const denied = useDenied('credentials:write');
   const [open, setOpen] = useState<{ dialog: 'topics' | 'password' | 'terraform' | 'delete'; device: Device } | null>(
@@ -77,7 +82,7 @@ export function DevicesTab({ account, add }: { account: string; add: React.React
     ),
   };
   const empty = search ? (
-    <p className="ink2">No device has this name.</p>
+    <p className="ink2">No device’s name contains this text.</p>
   ) : (
     <Empty title="No device yet">
       <p className="ink2">

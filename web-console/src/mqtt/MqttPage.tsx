@@ -30,7 +30,7 @@ const TABS = {
 
 export function MqttPage() {
   const { account } = useParams({ from: ROUTE });
-  const { tab } = useSearch({ from: ROUTE });
+  const { tab } = useSearch({ from: `${ROUTE}/` });
   const navigate = useNavigate();
   const url = useConnectInfo(account).data?.mqtt_url;
   const status = useStatus(account).data;

@@ -14,6 +14,7 @@ import { Note } from '../ui/states';
 import { CopyTerraform } from '../ui/Terraform';
 import { SizeField } from '../ui/TypedFields';
 import { type Status, useChangeQueue, useStatus } from './api';
+import { Refusals } from './Refusals';
 
 const DISCARD = [
   { value: 'old', label: 'Drop the oldest' },
@@ -58,11 +59,11 @@ export function QueueTab({ account }: { account: string }) {
               end={actions}
             >
               <dl className="pairs">
-                <dt>Holds</dt>
+                <dt>Queued</dt>
                 <dd>
                   {plural(status.queued_messages, 'message')}, {bytesOf(status.queued_bytes, status.queue_max_bytes)}
                 </dd>
-                <dt>Size</dt>
+                <dt>Maximum size</dt>
                 <dd>{status.queue_size_is_default ? 'Follows the account’s storage' : 'Fixed'}</dd>
                 <dt>When full</dt>
                 <dd>{DISCARD.find(({ value }) => value === status.queue_discard)?.label}</dd>
@@ -80,6 +81,7 @@ export function QueueTab({ account }: { account: string }) {
                 <p className="ink2">None counted.</p>
               )}
             </Section>
+            <Refusals account={account} />
             {editing ? <QueueDialog account={account} status={editing} onClose={() => setEditing(null)} /> : null}
           </>
         );
@@ -89,7 +91,7 @@ export function QueueTab({ account }: { account: string }) {
 }
 
 function QueueDialog({ account, status, onClose }: { account: string; status: Status; onClose: () => void }) {
-  const [size, setSize] = useState(() => sizeField(chosenSize(status) ?? -1, 'MB'));
+  const [size, setSize] = useState(() => sizeField(chosenSize(status) ?? -1, 'MiB'));
   const [discard, setDiscard] = useState(status.queue_discard);
   const change = useChangeQueue(account, status.etag);
   const reading = readSize(size.text, size.unit);
@@ -115,7 +117,7 @@ function QueueDialog({ account, status, onClose }: { account: string; status: St
       }
     >
       <SizeField
-        label="Size"
+        label="Maximum size"
         placeholder="Default"
         value={size.text}
         unit={size.unit}

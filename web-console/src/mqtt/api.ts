@@ -10,7 +10,7 @@ export type Device = S['MqttDevice'];
 export type Session = S['MqttSession'];
 export type Retained = S['MqttRetained'];
 
-const DEVICE_CHANGES = ['mqtt', 'users', 'groups', 'account'];
+const DEVICE_CHANGES = ['mqtt', 'users', 'groups', 'account', 'relations'];
 
 export function useStatus(account: string) {
   return useList(['mqtt', account, 'status'], async () =>
@@ -20,14 +20,20 @@ export function useStatus(account: string) {
 
 export function useDevices(account: string, name: string) {
   return usePages(['mqtt', account, 'devices', name], async (page) => {
-    const query = { ...page, ...(name ? { 'filter[name]': name } : {}) };
+    const query = { ...page, ...(name ? { 'filter[text]': name } : {}) };
     return body(await api.GET('/v1/accounts/{account}/mqtt/devices', { params: { path: { account }, query } }));
   });
 }
 
-export function useSessions(account: string, clientId: string) {
-  return usePages(['mqtt', account, 'sessions', clientId], async (page) => {
-    const query = { ...page, ...(clientId ? { client_id: clientId } : {}) };
+export function useDevice(device: string) {
+  return useList(['mqtt', 'device', device], async () =>
+    body(await api.GET('/v1/mqtt-devices/{device}', { params: { path: { device } } })),
+  );
+}
+
+export function useSessions(account: string, filter: { 'filter[text]'?: string; 'filter[device]'?: string }) {
+  return usePages(['mqtt', account, 'sessions', filter], async (page) => {
+    const query = { ...page, ...filter };
     return body(await api.GET('/v1/accounts/{account}/mqtt/sessions', { params: { path: { account }, query } }));
   });
 }
@@ -52,6 +58,7 @@ export function useCreateDevice(account: string) {
         );
       return {
         password: made.short_password ?? made.password,
+        url: made.mqtt_url,
         commands: [made.publish_command, made.subscribe_command].filter((command) => command !== null),
       };
     },

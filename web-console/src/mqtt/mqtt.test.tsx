@@ -42,9 +42,22 @@ it('changes the topics of a device in place', async () => {
   ]);
 });
 
+it('leads from a session to its device, which shows only its own backlog', async () => {
+  const { user } = open('?tab=sessions');
+  await user.click(await screen.findByText('press-7', { selector: 'a' }));
+  await screen.findByText('Queued messages: 12');
+  expect(screen.queryByText('till+3/a&b')).toBeNull();
+  await user.click(screen.getByText('Edit topics'));
+  await dialog();
+  fill(/^May subscribe to/, 'ota/#');
+  await user.click(screen.getByText('Save topics'));
+  await screen.findByText('ota/#', { selector: 'dd div' });
+});
+
 it('removes the session whose client id has characters of a URL', async () => {
   const { api, user } = open('?tab=sessions');
   await user.click(await screen.findByLabelText('Remove session till+3/a&b'));
+  expect((await screen.findByText('Queued messages lost')).parentElement?.textContent).toContain('at least 48,000');
   await user.type(await screen.findByLabelText(/to go on/), 'till+3/a&b{Enter}');
   await screen.findByText('Session till+3/a&b removed.');
   expect(api.state.mqtt.sessions.map((session) => session.client_id)).toEqual(['press-7']);
@@ -54,11 +67,11 @@ it('warns before a smaller queue drops messages, and saves the chosen unit', asy
   const { api, user } = open('?tab=queue');
   await user.click(await screen.findByText('Edit queue'));
   await dialog();
-  fill('Size', '2');
+  fill('Maximum size', '2');
   screen.getByText('Save and drop messages');
   await user.click(screen.getByText('Refuse new ones'));
   expect(screen.queryByText('Save and drop messages')).toBeNull();
-  fill('Unit of size', 'GB');
+  fill('Unit of maximum size', 'GB');
   await user.click(screen.getByText('Save queue'));
   await screen.findByText('Queue saved.');
   expect(api.state.mqtt.settings.queue_max_bytes).toBe(2e9);

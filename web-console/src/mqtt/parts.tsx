@@ -6,14 +6,14 @@ import { PlainField } from '../ui/FormFields';
 const FILTERS_IN_A_ROW = 3;
 
 /** One topic filter on each line. A long list is folded. */
-export function Filters({ filters }: { filters: readonly string[] }) {
+export function Filters({ filters, unfolded }: { filters: readonly string[]; unfolded?: boolean }) {
   if (filters.length === 0) return <span className="ink3">nothing</span>;
   const lines = filters.map((filter) => (
-    <div key={filter} className="mono">
+    <div key={filter} className="mono break">
       {filter}
     </div>
   ));
-  if (filters.length <= FILTERS_IN_A_ROW) return lines;
+  if (unfolded || filters.length <= FILTERS_IN_A_ROW) return lines;
   return (
     <details>
       <summary>{count(filters.length)} filters</summary>

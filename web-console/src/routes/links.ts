@@ -47,9 +47,25 @@ const mqtt = createRoute({
   getParentRoute: () => account,
   path: '/mqtt',
   staticData: { crumb: { text: 'MQTT' } },
+});
+
+const mqttDevice = createRoute({
+  getParentRoute: () => mqtt,
+  path: '/devices/$device',
+  staticData: { crumb: { text: 'Device', named: true } },
+  component: lazyRouteComponent(() => import('../mqtt/DevicePage'), 'DevicePage'),
+});
+
+const mqttTabs = createRoute({
+  getParentRoute: () => mqtt,
+  path: '/',
   validateSearch: tabSearch('sessions', 'retained', 'queue', 'dead-letters'),
   component: lazyRouteComponent(() => import('../mqtt/MqttPage'), 'MqttPage'),
 });
 
 /** The routes below an account. */
-export const linkRoutes = [connections, mqtt, edgeSites.addChildren([edgeSiteList, edgeSite])] as const;
+export const linkRoutes = [
+  connections,
+  mqtt.addChildren([mqttTabs, mqttDevice]),
+  edgeSites.addChildren([edgeSiteList, edgeSite]),
+] as const;

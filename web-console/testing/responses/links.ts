@@ -16,6 +16,7 @@ function client(state: TestingState): Connection {
       user_id: user?.id ?? null,
       user_name: user?.name ?? 'checkout-api',
       issuance_id: state.issuances[0]?.id ?? null,
+      is_device: false,
       public_key: `U${'D5Q2TZCL7LQ'.repeat(5)}`,
     },
     name: 'checkout-7f9c',
@@ -42,7 +43,7 @@ function refusal(state: TestingState): ConnectionEvent {
   const { kind, credential, name, ip, node, connected_at, last_active_at } = client(state);
   const reason = 'Permissions Violation for Publish to "billing.refund"';
   const times = { count: 12, first_at: connected_at, last_at: last_active_at };
-  return { id: 'k3x7q2m4abcd-1', type: 'permission', reason, kind, credential, name, ip, node, ...times };
+  return { id: 'k3x7q2m4abcd-1', type: 'permission', topic: null, reason, kind, credential, name, ip, node, ...times };
 }
 
 function site(state: TestingState): EdgeSite {

@@ -7,7 +7,7 @@ const AT = '2026-11-30T09:00:00Z';
 export const MQTT_URL = 'mqtt://127.0.0.1:1883';
 export const PASSWORD = 'testingdevicepassword23456';
 
-const DEVICE: Device = {
+export const DEVICE: Device = {
   id: idOf('usr', 'press'),
   account_id: IDS.account,
   signing_key_group_id: idOf('skg', 'mqtt'),
@@ -24,6 +24,10 @@ const DEVICE: Device = {
 
 const SESSION: Session = {
   client_id: 'press-7',
+  device_id: DEVICE.id,
+  device_name: DEVICE.name,
+  queued_messages: 12,
+  queued_messages_exact: true,
   connected: true,
   expires_at: null,
   subscriptions: [{ filter: 'commands/press-7/#', qos: 1 }],
@@ -77,7 +81,15 @@ export function unusedMqtt(): MqttState {
 }
 
 export function usedMqtt(): MqttState {
-  const offline = { client_id: 'till+3/a&b', connected: false, expires_at: '2027-01-20T09:00:00Z' };
+  const offline = {
+    client_id: 'till+3/a&b',
+    device_id: null,
+    device_name: null,
+    queued_messages: 48_000,
+    queued_messages_exact: false,
+    connected: false,
+    expires_at: '2027-01-20T09:00:00Z',
+  };
   const denied = {
     seq: '3',
     reason: 'publish_denied',
@@ -141,7 +153,8 @@ export const mqttRoutes = [
       subscribe_command: null,
       code: null,
     }),
-    'GET /sessions': ({ state }) => page(state.mqtt.sessions),
+    'GET /sessions': ({ state, query }) =>
+      page(state.mqtt.sessions.filter((row) => !query['filter[device]'] || row.device_id === query['filter[device]'])),
     'DELETE /sessions': ({ state, query }) => remove(state.mqtt.sessions, (row) => row.client_id === query.client_id),
     'GET /retained': ({ state }) => page(state.mqtt.retained),
     'GET /dead-letters': ({ state }) => page(state.mqtt.deadLetters),
@@ -150,6 +163,7 @@ export const mqttRoutes = [
     'POST /dead-letters/actions/discard': ({ state }) => ({ discarded: state.mqtt.deadLetters.splice(0).length }),
   }),
   routes('/v1/mqtt-devices/{device}', {
+    GET: ({ state, params }) => state.mqtt.devices.find((row) => row.id === params.device) ?? DEVICE,
     PATCH: ({ state, params, body }) => {
       const changed = { ...DEVICE, ...state.mqtt.devices.find((row) => row.id === params.device), ...body };
       state.mqtt.devices = state.mqtt.devices.map((row) => (row.id === changed.id ? changed : row));

@@ -103,6 +103,76 @@ class RealMqttTest extends PlanTest {
     }
 
     @Test
+    void aSessionNamesItsDeviceAndCountsWhatWaits() {
+        Answer press = device(tenant, "Press-7", List.of("a"), List.of("a"));
+        String id = press.text("device.id");
+        run(press.text("subscribe_command") + " -c -E -i Line-1");
+        run(device(tenant, "oven", List.of(), List.of("b")).text("subscribe_command") + " -c -E -i line-2");
+        RealClient.until(tenant.api(), mqtt, "connected_sessions", "0");
+        run(press.text("publish_command") + " --repeat 3");
+        RealClient.until(tenant.api(), mqtt, "sessions", "2");
+        succeeded(tenant.api()
+                .post("/v1/users/" + id + "/actions/rotate", Map.of("overlap", "0s"), "Idempotency-Key", "new"));
+
+        assertThat(listed(tenant, "sessions?filter[text]=LINE&", "device_name")).containsExactly("Press-7", "oven");
+        assertThat(listed(tenant, "sessions?filter[device]=" + id + "&", "queued_messages"))
+                .containsExactly("3");
+        assertThat(listed(tenant, "devices?filter[text]=pRESS&", "name")).containsExactly("Press-7");
+        assertThat(listed(tenant, "devices?filter[text]=_&", "name")).isEmpty();
+        Tenant other = Tenant.signedUp(base, "other");
+        run(device(other, "Press-7", List.of(), List.of("a")).text("subscribe_command") + " -c -E -i Line-1");
+        assertThat(listed(other, "sessions?filter[device]=" + id + "&", "client_id"))
+                .isEmpty();
+
+        succeeded(tenant.api().delete("/v1/mqtt-devices/" + id, "If-Match", "*"));
+        assertThat(listed(tenant, "sessions?", "device_name")).containsExactly("null", "oven");
+    }
+
+    @Test
+    void refusalsNameTheDeviceAndTheTopic() {
+        succeeded(tenant.api()
+                .post(
+                        tenant.accountPath() + "/streams",
+                        Map.of(
+                                "name",
+                                "SMALL",
+                                "subjects",
+                                List.of("small.>"),
+                                "max_msg_size",
+                                2,
+                                "max_bytes",
+                                100_000)));
+        Answer device = device(tenant, "press", List.of("small/#", "ota"), List.of("ota"));
+        String subscribe = device.text("subscribe_command");
+        run(subscribe + " -c -E -i press");
+        RealClient.until(tenant.api(), mqtt, "connected_sessions", "0");
+        for (String topic : List.of("ota", "small/v1.2", "'Köln/Halle \"7\"'")) {
+            run(device.text("publish_command") + " -t " + topic);
+        }
+        succeeded(tenant.api()
+                .patch(
+                        "/v1/mqtt-devices/" + device.text("device.id"),
+                        Map.of("subscribe", List.of("b")),
+                        "If-Match",
+                        "*"));
+        assertThat(run(subscribe + " -t b -t '+/x/#' -c -E -i press")).doesNotContain("hello");
+
+        String events = tenant.accountPath() + "/connection-events?filter[type]=refusal&filter[kind]=";
+        RealClient.until(tenant.api(), events + "mqtt&filter[text]=Delivery", "data.0.topic", "ota");
+        assertThat(tenant.api().get(events + "mqtt").body().path("data"))
+                .allMatch(event -> event.at("/credential/is_device").asBoolean())
+                .extracting(event ->
+                        event.path("type").asText() + " " + event.path("topic").asText())
+                .containsOnly(
+                        "message small/v1.2",
+                        "message ota",
+                        "permission ota",
+                        "permission +/x/#",
+                        "permission Köln/Halle \"7\"");
+        assertThat(tenant.api().get(events + "client").body().path("data")).isEmpty();
+    }
+
+    @Test
     void aFullQueueGivesACountAndAFindingAndTheDataCanBeDeleted() {
         assertThat(tenant.api().get(mqtt).text("started")).isEqualTo("false");
         assertThat(listed(tenant, "sessions?", "client_id")).isEmpty();

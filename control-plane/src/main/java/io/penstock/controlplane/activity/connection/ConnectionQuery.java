@@ -15,7 +15,7 @@ import java.util.Optional;
 record ConnectionQuery(Map<String, List<String>> parameters) {
     private static final int MAX_TEXT = 256;
     private static final List<String> KINDS = List.of("client", "websocket", "leaf", "mqtt");
-    private static final List<String> REFUSALS = List.of("login", "permission", "limit", "slow_consumer");
+    private static final List<String> REFUSALS = List.of("login", "permission", "limit", "message", "slow_consumer");
     private static final List<String> DISCONNECTS = List.of("disconnect", "leaf_disconnect");
     private static final List<String> SORTS = List.of(
             "connected_at",
@@ -40,7 +40,6 @@ record ConnectionQuery(Map<String, List<String>> parameters) {
         boolean descending = sort.startsWith("-");
         ObjectNode question =
                 page(window, descending).put("sort", oneOf("sort", sort.substring(descending ? 1 : 0), SORTS));
-        text("filter[kind]").ifPresent(kind -> question.put("kind", oneOf("filter[kind]", kind, KINDS)));
         text("filter[subject]").ifPresent(subject -> {
             if (!SubjectPatterns.isPattern(subject)) {
                 throw ProblemException.invalidQuery("filter[subject]", "must be a subject, such as orders.*");
@@ -76,6 +75,11 @@ record ConnectionQuery(Map<String, List<String>> parameters) {
                 .put("limit", window.size() + 1)
                 .put("after", window.after())
                 .put("descending", descending)
+                .put(
+                        "kind",
+                        text("filter[kind]")
+                                .map(kind -> oneOf("filter[kind]", kind, KINDS))
+                                .orElse(null))
                 .put("node", text("filter[node]").orElse(null))
                 .put("text", text("filter[text]").orElse(null));
     }
@@ -87,7 +91,7 @@ record ConnectionQuery(Map<String, List<String>> parameters) {
         return value;
     }
 
-    private Optional<String> text(String name) {
+    Optional<String> text(String name) {
         Optional<String> value = parameter(name);
         if (value.filter(text -> text.length() > MAX_TEXT || text.indexOf(0) >= 0)
                 .isPresent()) {

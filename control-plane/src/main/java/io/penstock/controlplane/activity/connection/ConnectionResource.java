@@ -132,14 +132,28 @@ public class ConnectionResource {
             name = "filter[type]",
             doc =
                     @Doc(
-                            value = "`refusal` is every type but `disconnect`.",
-                            values = {"refusal", "login", "permission", "limit", "slow_consumer", "disconnect"}))
+                            value = "`refusal` is every type but `disconnect`. `message` is a refused MQTT message.",
+                            values = {
+                                "refusal",
+                                "login",
+                                "permission",
+                                "limit",
+                                "message",
+                                "slow_consumer",
+                                "disconnect"
+                            }))
     @Param(
             name = "filter[text]",
             doc = @Doc(value = "A part of the reason, user, client's name or address, in any case.", maxLength = 256))
     @Param(name = "filter[user]", doc = @Doc(value = "Only those of this user.", maxLength = 256))
     @Param(name = "filter[issuance]", doc = @Doc(value = "Only those of this JWT's key.", maxLength = 256))
     @Param(name = "filter[node]", doc = @Doc(value = "Only those on this node.", maxLength = 256))
+    @Param(
+            name = "filter[kind]",
+            doc =
+                    @Doc(
+                            value = "Only this kind.",
+                            values = {"client", "websocket", "leaf", "mqtt"}))
     @Returns(schema = "ConnectionEventPage")
     public Merged<ConnectionViews.Event> events(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.EVENTS, ConnectionQuery::events, ConnectionViews::event);

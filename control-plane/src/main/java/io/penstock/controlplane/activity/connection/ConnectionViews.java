@@ -6,14 +6,20 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.mqtt.MqttTopics;
 import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Connections and their events as the API shows them. Pure. */
 public final class ConnectionViews {
     private static final long NANOS_PER_MICRO = 1_000;
+    private static final Pattern REFUSED_SUBJECT =
+            Pattern.compile(" for (?:Publish|Subscription|Delivery) to \"((?:[^\"\\\\]|\\\\.)+)\"");
 
     private ConnectionViews() {}
 
@@ -23,7 +29,10 @@ public final class ConnectionViews {
             @Nullable @Doc(id = "usr") String userId,
             @Doc("The name in the JWT.") String userName,
             @Nullable @Doc(id = "iss") String issuanceId,
-            String publicKey) {}
+            String publicKey,
+
+            @Doc("Whether the user is an MQTT device that still exists.")
+            boolean isDevice) {}
 
     /** A client or a leaf link. */
     @Schema
@@ -91,10 +100,13 @@ public final class ConnectionViews {
     public record Event(
             String id,
 
-            @Doc(values = {"login", "permission", "limit", "slow_consumer", "disconnect"})
+            @Doc(values = {"login", "permission", "limit", "message", "slow_consumer", "disconnect"})
             String type,
 
             @Doc("The broker's words.") String reason,
+
+            @Nullable @Doc("For an MQTT client, the subject in `reason` as a topic or filter.")
+            String topic,
 
             @Doc(values = {"client", "websocket", "leaf", "mqtt"})
             String kind,
@@ -160,6 +172,7 @@ public final class ConnectionViews {
                 row.text("id"),
                 row.text("type").replace("leaf_", ""),
                 row.text("reason"),
+                row.text("kind").equals("mqtt") ? topicIn(row.text("reason")) : null,
                 row.text("kind"),
                 credential(row, owners),
                 present(row, "name"),
@@ -170,13 +183,26 @@ public final class ConnectionViews {
                 time(row, "last_at"));
     }
 
+    /** Null if the reason names no subject, or was cut off within it. */
+    private static String topicIn(String reason) {
+        Matcher found = REFUSED_SUBJECT.matcher(reason);
+        if (!found.find()) {
+            return null;
+        }
+        String subject = found.group(1).replaceAll("\\\\(.)", "$1");
+        String withMqttWildcards =
+                subject.replaceAll("(?<![^.])\\*(?![^.])", "+").replaceAll("(?<![^.])>$", "#");
+        return MqttTopics.toTopic(Subjects.fromUtf8(withMqttWildcards));
+    }
+
     private static Credential credential(NodeQuestions.Row row, UserKeys.Owners owners) {
         Optional<IssuanceEntity> issued = owners.of(row.text("user_key"), time(row, "connected_at"));
         return new Credential(
                 issued.map(one -> one.userId).orElse(null),
                 row.text("user_name"),
                 issued.map(one -> one.id).orElse(null),
-                row.text("user_key"));
+                row.text("user_key"),
+                owners.device(row.text("user_key")).isPresent());
     }
 
     public static Instant time(NodeQuestions.Row row, String field) {

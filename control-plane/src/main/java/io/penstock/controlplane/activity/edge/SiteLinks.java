@@ -63,7 +63,7 @@ class SiteLinks {
         List<IssuanceEntity> issued = tenancy.runAs(
                 org, _ -> keys.issuedTo(sites.stream().map(site -> site.userId).toList()));
         UserKeys.Owners owners =
-                new UserKeys.Owners(issued.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)));
+                new UserKeys.Owners(issued.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)), Map.of());
         ObjectNode question =
                 JsonNodeFactory.instance.objectNode().put("limit", MAX_ROWS).put("descending", true);
         ArrayNode users = question.putArray("users");

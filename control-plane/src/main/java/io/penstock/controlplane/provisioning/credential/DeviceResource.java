@@ -6,6 +6,7 @@ import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -21,6 +22,7 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -43,6 +45,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jboss.resteasy.reactive.RestResponse;
@@ -69,6 +72,7 @@ public class DeviceResource {
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Regions regions;
+    private final RegionHealth health;
     private final Paging paging;
     private final Commands commands;
     private final Clock clock;
@@ -86,6 +90,7 @@ public class DeviceResource {
             LedgerMirror ledger,
             CredentialViews views,
             Regions regions,
+            RegionHealth health,
             Paging paging,
             Commands commands,
             Clock clock) {
@@ -101,6 +106,7 @@ public class DeviceResource {
         this.ledger = ledger;
         this.views = views;
         this.regions = regions;
+        this.health = health;
         this.paging = paging;
         this.commands = commands;
         this.clock = clock;
@@ -180,7 +186,8 @@ public class DeviceResource {
     public record MqttDeviceResult(
             MqttDevice device,
 
-            @Nullable @Doc("Null when the service has no MQTT listener.")
+            @Nullable
+            @Doc("In the home region, or another while that is down. Null when the service has no MQTT listener.")
             String mqttUrl,
 
             String username,
@@ -228,14 +235,23 @@ public class DeviceResource {
     @Path("/accounts/{account}/mqtt/devices")
     @Endpoint(id = "listMqttDevices", summary = "List MQTT devices")
     public Paging.Page<MqttDevice> list(
-            @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @QueryParam("filter[name]") String name,
+            @QueryParam("filter[text]") @Doc("A part of the name, in any case.") String text,
+            @Context UriInfo uri) {
         Window window = paging.window(uri);
+        String part = text == null ? "" : text.strip().toLowerCase(Locale.ROOT);
+        if (part.indexOf(0) >= 0) {
+            throw ProblemException.invalidQuery("filter[text]", "must not contain a NUL character");
+        }
         ledger.refresh(caller.onResource(account, scope -> accounts.get(scope, account).orgId), account);
         return caller.onResource(account, scope -> {
             List<String> groupIds = groups.ids(account);
+            String matches = "groupId in ?4 and locate(?5, lower(name)) > 0";
             List<UserEntity> found = name == null
-                    ? rows.window(scope, "accountId", account, window, "groupId in ?4", groupIds)
-                    : rows.window(scope, "accountId", account, window, "groupId in ?4 and name = ?5", groupIds, name);
+                    ? rows.window(scope, "accountId", account, window, matches, groupIds, part)
+                    : rows.window(
+                            scope, "accountId", account, window, matches + " and name = ?6", groupIds, part, name);
             var page = paging.page(window, found, row -> row.id, row -> row);
             return new Paging.Page<>(
                     views.users(page.data()).stream().map(MqttDevice::of).toList(), page.page());
@@ -343,8 +359,11 @@ public class DeviceResource {
         String ttl = form.ttl() == null ? DEFAULT_TTL : form.ttl();
         UserEntity user = users.create(
                 scope, account, new Users.Settings(form.name(), group.groupId(), null, ttl, topics.tags(), null));
-        String url =
-                regions.home(accounts.get(scope, account).homeRegion).mqttUrl().orElse(null);
+        AccountEntity row = accounts.get(scope, account);
+        String url = health.healthyFirst(regions.open(row.homeRegion, row.otherRegions)).stream()
+                .flatMap(region -> region.mqttUrl().stream())
+                .findFirst()
+                .orElse(null);
         return Outcome.of(new Created(user, group, url))
                 .audited("mqtt_device.created", path(user.id), details(user, topics));
     }

@@ -19,16 +19,22 @@ public class UserKeys {
 
     private final UserRepository users;
     private final IssuanceRepository issuances;
+    private final DeviceGroups deviceGroups;
     private final Clock clock;
 
-    UserKeys(UserRepository users, IssuanceRepository issuances, Clock clock) {
+    UserKeys(UserRepository users, IssuanceRepository issuances, DeviceGroups deviceGroups, Clock clock) {
         this.users = users;
         this.issuances = issuances;
+        this.deviceGroups = deviceGroups;
         this.clock = clock;
     }
 
-    /** The issuances of some keys. */
-    public record Owners(Map<String, List<IssuanceEntity>> byKey) {
+    /** The issuances of some keys, and by id those of their users that are MQTT devices. */
+    public record Owners(Map<String, List<IssuanceEntity>> byKey, Map<String, UserEntity> devices) {
+
+        public Optional<UserEntity> device(String key) {
+            return of(key, Instant.MAX).map(one -> devices.get(one.userId));
+        }
         /** Of several JWTs of a key, a client is taken to use the newest that existed when it connected. */
         public Optional<IssuanceEntity> of(String key, Instant connectedAt) {
             return byKey.getOrDefault(key, List.of()).stream()
@@ -47,7 +53,16 @@ public class UserKeys {
     public Owners owners(String accountId, Collection<String> keys) {
         List<IssuanceEntity> found =
                 keys.isEmpty() ? List.of() : issuances.list("accountId = ?1 and userPublicKey in ?2", accountId, keys);
-        return new Owners(found.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)));
+        List<String> groups = found.isEmpty() ? List.of() : deviceGroups.ids(accountId);
+        List<UserEntity> devices = groups.isEmpty()
+                ? List.of()
+                : users.list(
+                        "id in ?1 and groupId in ?2 and deletedAt is null",
+                        found.stream().map(one -> one.userId).distinct().toList(),
+                        groups);
+        return new Owners(
+                found.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)),
+                devices.stream().collect(Collectors.toMap(one -> one.id, one -> one)));
     }
 
     /** The keys of a user or of one issuance of the account; none for an unknown id. */
