@@ -102,16 +102,13 @@ test('hung workers lose the job at the bound, until it is one dead letter', asyn
   });
 });
 
-test('a killed leader repeats only the jobs of its own workers, and keeps the nak delays', async () => {
+test('a killed leader repeats no job, and keeps the nak delays', async () => {
   const teams = await eachLanguage(async (language) => {
     const away = await queue(language, 'away', 1, { hold: '15m', ack_wait: '10s' });
-    const local = await queue(language, 'local', 1, { hold: '15m', ack_wait: '10s' });
     const failing = await queue(language, 'failing', 1, { nak_delay: ['1s', '10s', '1m'], ack_wait: '10m' });
     await expect.poll(counts(await away.start(urls.second, HANG))).toEqual([1]);
-    const lost = await local.start(urls.leader, HANG);
-    await expect.poll(counts(lost)).toEqual([1]);
     await away.start(urls.third, HANG);
-    return { language, away, failing, lost, spare: await local.start(urls.third, HANG) };
+    return { away, failing };
   });
   const naking = await Promise.all(
     teams.map(({ failing }) => failing.start(urls.second, { seconds: 0, answer: 'nak' })),
@@ -120,14 +117,7 @@ test('a killed leader repeats only the jobs of its own workers, and keeps the na
   expect(await team.call('GET', stream)).toMatchObject({ cluster: { leader } });
 
   await killUnderLoad(leader);
-  const killed = Date.now();
   try {
-    // These would reconnect, and take their job again into a buffer that they never read.
-    for (const { lost } of teams) lost.kill();
-    for (const { language, spare } of teams) {
-      await expect.poll(counts(spare)).toEqual([2]);
-      report(`${language}: the job of the lost node ran again after ${secondsTo(spare, 0, killed)} s`);
-    }
     for (const worker of naking) {
       await expect.poll(counts(worker), { timeout: 100_000 }).toEqual([1, 2, 3, 4]);
       expect(secondsTo(worker, 3)).toBeGreaterThan(50);
@@ -137,6 +127,28 @@ test('a killed leader repeats only the jobs of its own workers, and keeps the na
     node('start', leader);
   }
   for (const { away } of teams) expect(await away.info()).toMatchObject({ delivered: { consumer_seq: 1 } });
+});
+
+test("a job comes again after ack_wait when the worker's node dies", async () => {
+  const teams = await eachLanguage(async (language) => {
+    const jobs = await queue(language, 'cut', 1, { hold: '15m', ack_wait: '10s' });
+    const lost = await jobs.start(urls.second, HANG);
+    await expect.poll(counts(lost)).toEqual([1]);
+    return { language, lost, spare: await jobs.start(urls.third, HANG) };
+  });
+  const follower = NODES[(NODES.indexOf(leader) + 1) % 3] ?? '';
+  await killUnderLoad(follower);
+  const killed = Date.now();
+  try {
+    // These would reconnect, and take their job again into a buffer that they never read.
+    for (const { lost } of teams) lost.kill();
+    for (const { language, spare } of teams) {
+      await expect.poll(counts(spare)).toEqual([2]);
+      report(`${language}: the job ran again after ${secondsTo(spare, 0, killed)} s`);
+    }
+  } finally {
+    node('start', follower);
+  }
 });
 
 test('slow jobs and a large prefetch are delivered once', async () => {

@@ -5,12 +5,15 @@ import io.penstock.broker.permission.Permissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The server's view of one connection. Reading is safe from any thread and may lag; changes are carried out on the
  * connection's event loop, in the order they were asked for.
  */
 public interface Connection {
+    String PULL_PREFIX = "$JS.API.CONSUMER.MSG.NEXT.";
+
     /** The cid: unique on this server, rising from 1. */
     long id();
 
@@ -56,6 +59,9 @@ public interface Connection {
 
     /** A snapshot. */
     Collection<Subscription> subscriptions();
+
+    /** Tells it that the node or region behind these patterns of pull requests is gone. */
+    default void leadersLost(Set<String> patterns) {}
 
     /** The consumers that it pulled from last, as {@code stream.consumer} in wire bytes. */
     default List<String> pulledConsumers() {

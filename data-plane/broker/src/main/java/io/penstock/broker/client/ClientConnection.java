@@ -6,8 +6,10 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.hold.WorkerHolds;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.RoutingAccount;
+import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.trace.ProtocolTrace;
 import io.penstock.broker.transport.ErrorText;
@@ -15,6 +17,8 @@ import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /** One NATS client, from accept to close. The protocol itself is in {@link ClientSession}. */
 public final class ClientConnection extends UserConnection {
@@ -76,6 +80,24 @@ public final class ClientConnection extends UserConnection {
         boolean mayAck = tracksReplies || permissions().canPublish(mark.ackSubject());
         if (mayAck && !workerHolds.add(account, mark)) {
             account.graph().lane(from).unheld++;
+        }
+    }
+
+    @Override
+    public void leadersLost(Set<String> patterns) {
+        onLoop(() -> publisher.pulled.leadersLost(patterns));
+    }
+
+    /** Sends a header block without a payload, if the client subscribes to the reply subject. On the loop. */
+    void sendStatus(String reply, String block) {
+        SubscriptionEntry sub = publisher.account().graph().plainMatch(this, reply);
+        if (!headers || sub == null || sub.claim(true) == Claim.REFUSED) {
+            return;
+        }
+        String line = "HMSG " + reply + " " + sub.sid() + " " + block.length() + " " + block.length();
+        send((line + "\r\n" + block + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+        if (sub.max() > 0 && sub.delivered() >= sub.max()) {
+            sub.remove();
         }
     }
 

@@ -4,10 +4,8 @@ import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.MqttMarks;
-import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.trace.MessageTraces;
 import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
@@ -21,7 +19,6 @@ final class NatsPublisher implements Consumer<byte[]> {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] API = "$JS.API.".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
-    private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
 
     private final ClientConnection connection;
     private final ProtocolParser parsed;
@@ -74,9 +71,10 @@ final class NatsPublisher implements Consumer<byte[]> {
         int receivers = publisher.route(message);
         if (receivers == 0) {
             publisher.countUnrouted(message.subjectSlice());
+            publisher.pulled.unrouted(message.subjectSlice());
         }
         if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
-            tellNoResponders(message);
+            connection.sendStatus(message.reply(), "NATS/1.0 503\r\nNats-Subject: " + message.subject() + "\r\n\r\n");
         }
     }
 
@@ -113,21 +111,5 @@ final class NatsPublisher implements Consumer<byte[]> {
             connection.send(OK);
         }
         return verdict instanceof MessageTraces.Verdict.Route;
-    }
-
-    private void tellNoResponders(Envelope message) {
-        String reply = message.reply();
-        SubscriptionEntry sub = publisher.account().graph().plainMatch(connection, reply);
-        if (sub == null || sub.claim(true) == Claim.REFUSED) {
-            return;
-        }
-        String subject = message.subject();
-        int size = NO_RESPONDERS_FIXED + subject.length();
-        String line = "HMSG " + reply + " " + sub.sid() + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
-                + subject + "\r\n\r\n\r\n";
-        connection.send(line.getBytes(StandardCharsets.ISO_8859_1));
-        if (sub.max() > 0 && sub.delivered() >= sub.max()) {
-            sub.remove();
-        }
     }
 }

@@ -42,7 +42,7 @@ public final class Publisher {
     private final LoopLane lane;
     private final Router router;
     private final Origin origin;
-    private final PulledConsumers pulled;
+    final PulledConsumers pulled;
 
     private LocalAccount account;
     private AccountLane counters;
@@ -55,7 +55,7 @@ public final class Publisher {
 
     Publisher(UserConnection connection) {
         this.connection = connection;
-        this.pulled = new PulledConsumers(connection.memory);
+        this.pulled = new PulledConsumers(connection);
         this.lane = connection.lane;
         this.router = connection.context.routers().of(lane);
         this.origin = new Origin.Client(connection, connection);
@@ -123,7 +123,7 @@ public final class Publisher {
                 refuse(message, ErrorText.replyDenied(message.reply()));
                 return Verdict.DENIED;
             }
-            pulled.note(message.subjectSlice());
+            pulled.note(message.subjectSlice(), message.replySlice());
         }
         Restriction restriction = account.restriction();
         return restriction != Restriction.NONE && refuseRestricted(message, restriction)

@@ -1,5 +1,7 @@
 package io.penstock.broker.remote;
 
+import io.penstock.broker.Account;
+import io.penstock.broker.Connection;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.account.LocalRegistry;
 import io.penstock.broker.route.RoutePermissions;
@@ -12,9 +14,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * What the node at the other end of a connection wants: subscriptions in the graphs of its accounts. On its loop, but
@@ -118,9 +122,21 @@ public final class RemoteInterest {
 
     public void clear() {
         byAccount.values().forEach(subs -> subs.values().forEach(SubscriptionEntry::remove));
+        byAccount.forEach(this::reportLostLeaders);
         byAccount.clear();
         refused.clear();
         count.set(0);
+    }
+
+    private void reportLostLeaders(String name, Map<Interest, SubscriptionEntry> subs) {
+        Set<String> patterns = subs.keySet().stream()
+                .map(Interest::pattern)
+                .filter(pattern -> pattern.startsWith(Connection.PULL_PREFIX))
+                .collect(Collectors.toUnmodifiableSet());
+        Account account = registry.find(name);
+        if (account != null && !patterns.isEmpty()) {
+            account.connections().forEach(connection -> connection.leadersLost(patterns));
+        }
     }
 
     public int count() {

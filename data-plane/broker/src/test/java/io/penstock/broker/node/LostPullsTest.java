@@ -1,0 +1,58 @@
+package io.penstock.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.Broker;
+import io.penstock.broker.ConnectionKind;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Plain subscribers play the streams' leaders. */
+class LostPullsTest {
+    private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.";
+    private static final String STATUS = "NATS/1.0 409 Leadership Change\r\n\r\n\r\n";
+
+    @Test
+    void onlyTheLastPullFromALostLeaderIsToldOfTheNextOne() throws Exception {
+        try (TestingRegions regions = new TestingRegions(UnaryOperator.identity())) {
+            Broker east = regions.add("east");
+            Broker west = regions.add("west", east);
+            regions.awaitAll();
+            // Unlike a client's, this subscription is not withdrawn when the node stops.
+            var _ = east.accounts()
+                    .find("A")
+                    .internalClient(ConnectionKind.JETSTREAM)
+                    .subscribe(PULL + "LOST.*", _ -> {});
+            RawClient leader = regions.client(east, "a", PULL + "LOST.*");
+            regions.client(west, "a", PULL + "HEALTHY.*");
+            RawClient worker = regions.client(west, "a", "in.*");
+            worker.publish(PULL + "HEALTHY.c in.1", "");
+            worker.publish(PULL + "LOST.c in.2", "");
+            worker.publish(PULL + "LOST.c in.3", "last");
+            leader.until("last");
+
+            regions.stop(east);
+            regions.client(west, "a", PULL + "LOST.*");
+            assertThat(worker.until(STATUS)).isEqualTo("HMSG in.3 0 34 34\r\n");
+            worker.send("PING\r\n");
+            assertThat(worker.until("PONG")).isEmpty();
+        }
+    }
+
+    @Test
+    void aPullDuringAnElectionIsToldOfTheLeaderInItsOwnAccount() throws Exception {
+        try (TestingHub hub = new TestingHub(1, options -> options)) {
+            RawClient worker = hub.client(0, "a", "in.*");
+            worker.publish(PULL + "THEIRS.c in.1", "");
+            worker.publish(PULL + "OURS.c in.2", "");
+            worker.send("PING\r\n");
+            worker.until("PONG\r\n");
+
+            hub.client(0, "b", PULL + "THEIRS.*");
+            hub.client(0, "a", PULL + "OURS.*");
+            assertThat(worker.until(STATUS)).isEqualTo("HMSG in.2 0 34 34\r\n");
+            worker.send("PING\r\n");
+            assertThat(worker.until("PONG")).isEmpty();
+        }
+    }
+}
