@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters holds sourcing schemas mqtt cluster balancer metadata elections"
+SIMULATIONS="stream replicated deadletters holds failover sourcing schemas mqtt cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -30,6 +30,7 @@ sim_test() {
     sourcing) echo SourcingSimulationTest ;;
     deadletters) echo DeadLetterSimulationTest ;;
     holds) echo HoldSimulationTest ;;
+    failover) echo FailoverSimulationTest ;;
     schemas) echo SchemaSimulationTest ;;
     mqtt) echo MqttSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;

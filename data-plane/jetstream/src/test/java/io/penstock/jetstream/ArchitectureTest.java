@@ -46,6 +46,7 @@ class ArchitectureTest {
             ".host",
             ".mqtt",
             ".archive",
+            ".failover",
             ".sourcing",
             ".schedule",
             ".backup",

@@ -89,7 +89,7 @@ final class TestingRegions {
         DiskSpace room = DiskSpace.ENOUGH;
         private final TestingDisk disk = new TestingDisk();
         final TestingLoops loops = new TestingLoops(loop, 1);
-        private final TestingLog log = new TestingLog(loops.all().get(1));
+        final TestingLog log = new TestingLog(loops.all().get(1));
         private final TestingStoreFactory stores = new TestingStoreFactory();
         private HostedGroup group;
         private RegionNode node;

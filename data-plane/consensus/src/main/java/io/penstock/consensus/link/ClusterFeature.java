@@ -56,6 +56,8 @@ public enum ClusterFeature {
     MQTT_DEAD_LETTERS(10),
     /** The record that gives stored messages their TTLs. */
     STORED_TTLS(10),
+    /** The records of failover mirrors, and the former names of promoted streams. */
+    FAILOVER(10),
     /** Held messages, nak delays and the managed fields of consumers. */
     WORKER_SETTINGS(10);
 

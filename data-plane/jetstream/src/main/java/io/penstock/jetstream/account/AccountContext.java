@@ -9,6 +9,7 @@ import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.function.BooleanSupplier;
 
 /** An account on one loop: its limits as that loop knows them, its way to clients, and its quotas. Owned by the loop. */
@@ -113,6 +114,11 @@ public final class AccountContext {
     /** The account's streams in other regions. */
     public RemoteStreams remote() {
         return spansRegions() ? shared.remote() : RemoteStreams.NONE;
+    }
+
+    /** Whether a failover mirror has replaced this stream, or its promotion is under way. */
+    public boolean isFailedOver(StreamConfig stream) {
+        return Standing.takesName(remote().standing(stream).successor(), stream);
     }
 
     /** What the operator forbids the account. */

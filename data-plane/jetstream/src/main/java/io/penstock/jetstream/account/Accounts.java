@@ -107,4 +107,10 @@ public final class Accounts {
     public void elsewhere(Elsewhere usage) {
         elsewhere = usage;
     }
+
+    /** Those of an account, without making it known to this node. */
+    public FormerNames formerNames(String name) {
+        Account account = accounts.get(name);
+        return (account == null ? RemoteStreams.NONE : account.remote()).formerNames();
+    }
 }

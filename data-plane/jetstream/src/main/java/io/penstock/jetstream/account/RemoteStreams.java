@@ -33,6 +33,7 @@ public final class RemoteStreams {
     public static final int MAX_TIER = 5;
 
     private final String account;
+    private final FormerNames formerNames = new FormerNames();
 
     /** Each list is sorted by region. */
     private final ConcurrentSkipListMap<String, List<RemoteStream>> byName = new ConcurrentSkipListMap<>();
@@ -64,6 +65,7 @@ public final class RemoteStreams {
     /** Replaces a region's stream of this name, or with null removes it. */
     public synchronized void set(String region, String name, StreamConfig config) {
         StreamConfig before = region(region).set(name, config);
+        formerNames.set(region, name, config);
         trackPromotion(region, before, config);
         List<RemoteStream> named = new ArrayList<>(1);
         regions.forEach((each, streams) -> {
@@ -121,6 +123,16 @@ public final class RemoteStreams {
     /** The streams of this name; more than one after a conflict. */
     public List<RemoteStream> named(String name) {
         return byName.getOrDefault(name, List.of());
+    }
+
+    /** Covers this region's streams too. */
+    public FormerNames formerNames() {
+        return formerNames;
+    }
+
+    /** As {@link #config}, for the stream that a client means by this name. */
+    public StreamConfig current(String name) {
+        return config(formerNames.resolve(name));
     }
 
     /** The configuration of a stream of this name, or null. */
@@ -198,7 +210,9 @@ public final class RemoteStreams {
             }
         });
         return new Standing(
-                kept, List.copyOf(conflicts), kept.size() < local.subjects().size() ? successor : null);
+                kept,
+                List.copyOf(conflicts),
+                kept.size() < local.subjects().size() || Standing.takesName(successor, local) ? successor : null);
     }
 
     /** A subject that the successor takes only in part stays, and is a conflict. */

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.state.source.Failover;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Locale;
 
@@ -19,6 +21,13 @@ public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteSt
 
     /** A stream of another region that was made while the regions could not check with each other. */
     public record Conflict(String region, String stream, Kind kind) {}
+
+    /** Whether a promoted failover mirror, which may be null, has replaced a stream or is about to. */
+    public static boolean takesName(RemoteStream successor, StreamConfig local) {
+        return successor != null
+                && local.mirror() == null
+                && Failover.formerNames(successor.config()).contains(local.name());
+    }
 
     public boolean sharesName() {
         return conflicts.stream().anyMatch(conflict -> conflict.kind == Kind.NAME);

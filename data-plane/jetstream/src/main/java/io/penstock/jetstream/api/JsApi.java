@@ -11,6 +11,7 @@ import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.LateReply;
 import io.penstock.jetstream.api.request.MqttGuard;
+import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.api.request.Views;
@@ -32,6 +33,7 @@ import io.penstock.jetstream.host.ApiHandler;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -142,6 +144,10 @@ public final class JsApi implements ApiHandler {
             return;
         }
         ObjectNode fields = JetStreamJson.tree(Views.stream(stream, true, true, null, null));
+        if (Failover.isPromoted(assignment.config())) {
+            fields.withObjectProperty("config")
+                    .put("name", RequestBodies.streamName(request.body(), assignment.stream()));
+        }
         if (request.create()) {
             fields.put("did_create", true);
         }

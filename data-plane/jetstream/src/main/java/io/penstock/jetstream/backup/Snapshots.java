@@ -5,7 +5,9 @@ import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -58,12 +60,14 @@ public final class Snapshots {
             sessions.leave(account);
             throw JsError.STREAM_SNAPSHOT.raise(e.getMessage());
         }
-        int consumers = request.noConsumers() ? 0 : machine.consumers().size();
+        int consumers =
+                request.noConsumers() ? 0 : saved(machine, machine.consumers()).size();
         StreamStateInfo state = show.apply(frozen, consumers);
         Stream<ArchiveEntry> head = Stream.concat(
                 FeatureEntry.freeze(machine, name, state, now),
                 request.noConsumers() ? Stream.empty() : consumers(stream, now));
-        StreamStateInfo shown = show.apply(frozen, machine.consumers().size());
+        StreamStateInfo shown =
+                show.apply(frozen, saved(machine, machine.consumers()).size());
         answer.accept(shown);
         ObjectNode begun = JetStreamJson.object();
         begun.set("state", JetStreamJson.tree(shown));
@@ -86,7 +90,8 @@ public final class Snapshots {
     private static Stream<ArchiveEntry> consumers(StreamLeader stream, long now) {
         StreamMachine machine = stream.machine();
         machine.finishWork();
-        Collection<ConsumerState> committed = machine.consumerTable().snapshot();
+        Collection<ConsumerState> committed =
+                saved(machine, machine.consumerTable().snapshot());
         Map<String, ConsumerState> leaderOnly = new HashMap<>();
         for (ConsumerState consumer : committed) {
             if (!machine.tracks(consumer)) {
@@ -102,5 +107,14 @@ public final class Snapshots {
         GroupLoop loop = stream.group().loop();
         live.pending().shiftDeadlines(loop.now() - loop.steady());
         return live;
+    }
+
+    /** A restored failover mirror copies its origin's consumers again. Restored ones would pass for its own. */
+    private static Collection<ConsumerState> saved(StreamMachine machine, Collection<ConsumerState> all) {
+        return Failover.isMirror(machine.config())
+                ? all.stream()
+                        .filter(consumer -> !ConsumerCopy.waits(machine.config(), consumer))
+                        .toList()
+                : all;
     }
 }

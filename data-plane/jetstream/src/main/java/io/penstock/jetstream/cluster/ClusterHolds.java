@@ -124,7 +124,10 @@ public final class ClusterHolds implements ClientHolds {
     /** On event loops. */
     private boolean isFor(String group, String account, String subject) {
         String name = streamOf(account, withoutDomain(subject));
-        StreamAssignment stream = name == null ? null : machine.state().stream(account, name);
+        StreamAssignment stream = name == null
+                ? null
+                : machine.state().stream(
+                        account, hosts.accounts().formerNames(account).resolve(name));
         return stream != null && stream.group().equals(group);
     }
 

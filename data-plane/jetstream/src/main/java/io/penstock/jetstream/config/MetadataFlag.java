@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
@@ -9,6 +10,8 @@ import java.util.Map;
 public enum MetadataFlag {
     /** The stream may have fewer replicas than its account's minimum. */
     SINGLE_REPLICA("penstock.single_replica"),
+    /** The mirror copies its origin's consumers, and takes over its name when it is promoted. */
+    FAILOVER(Failover.KEY),
     /** Clients cannot delete the stream. */
     DELETION_PROTECTION("penstock.deletion_protection"),
     /** The stream copies nothing from its origins, and its schedules do not fire. */

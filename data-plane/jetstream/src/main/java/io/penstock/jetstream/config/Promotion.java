@@ -1,7 +1,10 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,17 +15,25 @@ import java.util.regex.Pattern;
  *
  * @param root the name of the stream that the line began with
  * @param count promotions since then; 0 for a stream that was never promoted
+ * @param formerNames the names that it has taken over; empty unless it was a failover mirror
  */
-public record Promotion(String root, int count) {
+public record Promotion(String root, int count, List<String> formerNames) {
+    /** Beyond this, the first name and the latest ones are kept. */
+    public static final int MAX_FORMER_NAMES = 8;
+
     public static final String KEY = "penstock.promotion";
 
     private static final Pattern FORM = Pattern.compile("([^/]+)/([1-9][0-9]{0,8})");
+
+    public Promotion(String root, int count) {
+        this(root, count, List.of());
+    }
 
     public static Promotion of(StreamConfig config) {
         String value = config.metadata().get(KEY);
         Matcher parts = value == null ? null : FORM.matcher(value);
         return parts != null && parts.matches()
-                ? new Promotion(parts.group(1), Integer.parseInt(parts.group(2)))
+                ? new Promotion(parts.group(1), Integer.parseInt(parts.group(2)), Failover.formerNames(config))
                 : new Promotion(config.name(), 0);
     }
 
@@ -36,6 +47,15 @@ public record Promotion(String root, int count) {
         return new Promotion(root, count + 1);
     }
 
+    /** The same promotion, taking over the names of the origin. */
+    public Promotion withNames(List<String> names) {
+        List<String> kept = new ArrayList<>(names);
+        while (kept.size() > MAX_FORMER_NAMES) {
+            kept.remove(1);
+        }
+        return new Promotion(root, count, List.copyOf(kept));
+    }
+
     public boolean supersedes(Promotion other) {
         return root.equals(other.root) && count > other.count;
     }
@@ -47,6 +67,12 @@ public record Promotion(String root, int count) {
             metadata.remove(KEY);
         } else {
             metadata.put(KEY, root + "/" + count);
+        }
+        if (formerNames.isEmpty()) {
+            metadata.remove(Failover.NAMES_KEY);
+        } else {
+            metadata.put(Failover.NAMES_KEY, String.join(" ", formerNames));
+            metadata.remove(Failover.KEY);
         }
         return config.toBuilder().metadata(metadata).build();
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -30,13 +31,14 @@ final class SourceCycles {
 
     static boolean closedBy(StreamConfig start, Function<String, StreamConfig> streams) {
         ArrayDeque<Step> open = new ArrayDeque<>(List.of(new Step(start.name(), ">", 0)));
+        List<String> names = Failover.names(start);
         Set<Step> seen = new HashSet<>(open);
         for (int left = MAX_STEPS; left > 0 && !open.isEmpty(); left--) {
             Step step = open.remove();
-            StreamConfig stream = step.stream.equals(start.name()) ? start : streams.apply(step.stream);
+            StreamConfig stream = names.contains(step.stream) ? start : streams.apply(step.stream);
             for (StreamSource source : localOrigins(stream)) {
                 left -= 1 + source.subjectTransforms().size();
-                boolean closes = source.name().equals(start.name());
+                boolean closes = names.contains(source.name());
                 if (closes && takesOwnSubjects(stream, source)) {
                     return true;
                 }

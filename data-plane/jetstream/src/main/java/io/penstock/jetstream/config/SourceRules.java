@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.Management;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.protocol.InvalidTransformException;
@@ -8,6 +9,7 @@ import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ExternalStream;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerSource;
 import io.penstock.protocol.jetstream.StreamSource;
@@ -102,6 +104,9 @@ final class SourceRules {
         transforms(mirror, MIRROR, Subjects::overlap);
         // The name becomes a token of the requests, so it is checked for an external origin too.
         refuseIf(!StreamConfigRules.isName(mirror.name()), JsError.MIRROR_INVALID_STREAM_NAME);
+        if (Failover.isMirror(config)) {
+            failover(mirror);
+        }
         StreamConfig origin = origin(mirror, MIRROR);
         if (origin == null) {
             return config;
@@ -110,6 +115,23 @@ final class SourceRules {
             throw JsError.PEDANTIC.raise("origin stream has direct get set, mirror has it disabled");
         }
         return config.toBuilder().mirrorDirect(origin.allowDirect()).build();
+    }
+
+    private void failover(StreamSource mirror) {
+        if (mirror.external() != null
+                || mirror.consumer() != null
+                || !mirror.filterSubject().isEmpty()
+                || !mirror.subjectTransforms().isEmpty()
+                || config.subjectTransform() != null
+                || mirror.optStartSeq() > 0
+                || mirror.optStartTime() != null) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("a failover mirror copies a whole stream of its account:"
+                    + " it can not have a filter, transform, start, consumer or external origin");
+        }
+        if (config.retention() != RetentionPolicy.LIMITS) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "a failover mirror needs limits retention: it gets its origin's when it is promoted");
+        }
     }
 
     private StreamConfig sources() {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
@@ -57,7 +58,7 @@ public final class StreamConfigRules {
     }
 
     /** A valid name of a stream or consumer. */
-    static boolean isName(String name) {
+    public static boolean isName(String name) {
         if (name.isEmpty()) {
             return false;
         }
@@ -437,7 +438,14 @@ public final class StreamConfigRules {
         if (next.storage() != before.storage()) {
             throw invalid("stream configuration update can not change storage type");
         }
+        if (next.mirror() != null) {
+            stays(
+                    Failover.isMirror(before),
+                    Failover.isMirror(next),
+                    "turn off " + Failover.KEY + ": delete the mirror");
+        }
         if (next.retention() != before.retention()
+                && !Failover.isMirror(before)
                 && (before.retention() == RetentionPolicy.WORKQUEUE || next.retention() == RetentionPolicy.WORKQUEUE)) {
             throw invalid("stream configuration update can not change retention policy to/from workqueue");
         }

@@ -13,6 +13,7 @@ import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
 import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.consumer.delivery.Pin;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.header.Headers;
@@ -81,7 +82,8 @@ public final class ConsumerLeader {
             if (order != null) {
                 order.catchUp(allowance);
             }
-            if (!context.held().getAsBoolean() && !context.account().suspended()) {
+            boolean handsOver = context.handingOver().getAsBoolean() && ConsumerRules.counts(config());
+            if (!context.held().getAsBoolean() && !context.account().suspended() && !handsOver) {
                 if (live().deadLetters() != null) {
                     deadLetters().wake();
                 }
@@ -292,7 +294,7 @@ public final class ConsumerLeader {
         AckBody parsed = AckBody.parse(body);
         acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
-            pull(reply, parsed.rest());
+            pull(ack.stream(), reply, parsed.rest());
         } else if (reply != null) {
             acks.afterAll(() -> progress.confirm(reply));
         }
@@ -302,9 +304,10 @@ public final class ConsumerLeader {
         delivery.withdrawPulls(into);
     }
 
-    void pull(String reply, byte[] body) {
+    /** @param stream the stream's name as the request has it, in wire bytes */
+    void pull(String stream, String reply, byte[] body) {
         lastUsed = context.loop().steady();
-        delivery.pull(reply, body);
+        delivery.pull(stream, reply, body);
         chargeMemory();
     }
 

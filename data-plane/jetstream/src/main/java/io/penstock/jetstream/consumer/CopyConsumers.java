@@ -12,7 +12,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.List;
 
-/** Prepares the consumers of mirrors and sources for a stream's change from limits to interest retention. */
+/** Prepares the consumers of mirrors and sources for a stream's change from limits to another retention. */
 final class CopyConsumers {
     /** Holds until the copy connects again and sends its own configuration. */
     private static final int MAX_ACK_PENDING = 1_000;
@@ -27,7 +27,11 @@ final class CopyConsumers {
         for (ConsumerState consumer : List.copyOf(context.machine().consumers())) {
             ConsumerConfig config = consumer.config();
             int suffix = consumer.name().lastIndexOf('-');
-            if (!config.direct() || !config.sourcing() || ConsumerRules.isPooled(config) || suffix <= 0) {
+            if (!config.direct()
+                    || !config.sourcing()
+                    || ConsumerRules.isPooled(config)
+                    || ConsumerRules.feedsFailover(config)
+                    || suffix <= 0) {
                 continue;
             }
             String name = consumer.name().substring(0, suffix);

@@ -54,6 +54,7 @@ public final class LedConsumers implements StreamEvents {
     private final InactivityTimers inactivity;
     private final ReceiverWatches watches;
     private final AckInterest acks;
+    private final Standby standby;
     private final ConsumerCounts counts;
 
     private boolean serving;
@@ -64,7 +65,8 @@ public final class LedConsumers implements StreamEvents {
 
     /** @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged */
     public LedConsumers(ConsumerGroup group, AccountContext account, StreamMachine machine, BooleanSupplier held) {
-        this.context = new ConsumerContext(group, account, machine, held);
+        this.standby = new Standby(account, machine);
+        this.context = new ConsumerContext(group, account, machine, held, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
@@ -76,6 +78,8 @@ public final class LedConsumers implements StreamEvents {
 
     public void start() {
         serving = true;
+        standby.update();
+        releaseStandby();
         counts.restart();
         subscribe();
         active.forEach(leader -> leader.start(this::release));
@@ -106,6 +110,42 @@ public final class LedConsumers implements StreamEvents {
         }
     }
 
+    /** Stops or resumes the consumers if a failover has begun, ended or been undone. */
+    public void regionsChanged() {
+        if (serving && standby.update()) {
+            releaseStandby();
+            subscribe();
+            watches.clear();
+            resume();
+        }
+    }
+
+    private void releaseStandby() {
+        List<ConsumerLeader> leaders = new ArrayList<>();
+        active.forEach(leaders::add);
+        for (ConsumerLeader leader : leaders) {
+            if (standby.covers(leader.live())) {
+                leader.logProgress();
+                active.remove(leader.name());
+                leader.stop("Leadership Change");
+            }
+        }
+    }
+
+    /** Whether the consumer is a copy on a failover mirror, or belongs to an origin that such a mirror has replaced. */
+    public boolean isStandby(String name) {
+        ConsumerState consumer = machine.consumer(name);
+        return consumer != null && standby.covers(consumer);
+    }
+
+    /** Whether a durable consumer has progress that the log does not keep. */
+    public boolean anyUntrackedDurable() {
+        boolean[] any = {false};
+        active.forEach(leader -> any[0] |=
+                !machine.tracks(leader.live()) && !leader.config().durableName().isEmpty());
+        return any[0];
+    }
+
     /** Goes back to what the log has: what ran ahead of it did not get there. */
     public void resync() {
         active.forEach(leader -> {
@@ -126,7 +166,7 @@ public final class LedConsumers implements StreamEvents {
         if (next.retention() != machine.config().retention()) {
             active.forEach(ConsumerLeader::trackProgress);
             logProgress();
-            if (next.retention() == RetentionPolicy.INTEREST && context.group().supports(ClusterFeature.SOURCING)) {
+            if (next.retention() != RetentionPolicy.LIMITS && context.group().supports(ClusterFeature.SOURCING)) {
                 CopyConsumers.makeDurable(context);
             }
         }
@@ -195,6 +235,9 @@ public final class LedConsumers implements StreamEvents {
 
     /** Gives a consumer what its state and configuration call for. */
     private void adopt(ConsumerState consumer) {
+        if (standby.covers(consumer)) {
+            return;
+        }
         inactivity.restart(consumer);
         if (active.get(consumer.name()) != null) {
             return;
@@ -284,6 +327,7 @@ public final class LedConsumers implements StreamEvents {
 
     @Override
     public void reconfigured() {
+        regionsChanged();
         if (machine.config().retention() != RetentionPolicy.LIMITS) {
             active.forEach(ConsumerLeader::trackProgress);
         }
@@ -381,7 +425,7 @@ public final class LedConsumers implements StreamEvents {
             return leader;
         }
         if (active.get(name) == null && wholeTurn) {
-            if (!serving) {
+            if (!serving || isStandby(name)) {
                 return leader;
             }
             activate(leader);
@@ -390,7 +434,7 @@ public final class LedConsumers implements StreamEvents {
     }
 
     /** Takes a pull request for a consumer that {@link #get} finds. */
-    public void pull(String name, String reply, byte[] body) {
+    public void pull(String stream, String name, String reply, byte[] body) {
         if (!serving) {
             return;
         }
@@ -404,13 +448,13 @@ public final class LedConsumers implements StreamEvents {
             }
             leader = activate(machine.consumer(name));
         }
-        leader.pull(reply, body);
+        leader.pull(Subjects.fromUtf8(stream), reply, body);
         inactivity.used(leader);
     }
 
     /** The consumer of this name, made active; null when there is none, or nothing can be changed here now. */
     public ConsumerLeader activated(String name) {
-        if (!serving || context.held().getAsBoolean() || committed(name) == null) {
+        if (!serving || context.held().getAsBoolean() || committed(name) == null || isStandby(name)) {
             return null;
         }
         ConsumerLeader leader = active.get(name);
@@ -484,7 +528,7 @@ public final class LedConsumers implements StreamEvents {
 
         @Override
         public void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked) {
-            if (serving && !context.held().getAsBoolean()) {
+            if (serving && !context.held().getAsBoolean() && !isStandby(consumer)) {
                 ConsumerLeader leader = active.get(consumer);
                 leader = leader == null ? activate(machine.consumer(consumer)) : leader;
                 leader.acknowledge(ack, reply, body, leafLinked);

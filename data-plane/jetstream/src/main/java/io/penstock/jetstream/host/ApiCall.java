@@ -14,6 +14,7 @@ import java.util.function.Consumer;
  * @param heard when it reached this node, by its steady clock. A node that leads only since then skips it, because the
  *     former leader may have run it
  * @param answered runs, on any loop, when this node sends the answer; may be null
+ * @param formerName the name that the client used for the promoted stream in the subject; empty for any other request
  */
 public record ApiCall(
         HostedAccount account,
@@ -24,7 +25,8 @@ public record ApiCall(
         MessageOrigin origin,
         long heard,
         CallScope scope,
-        Runnable answered) {
+        Runnable answered,
+        String formerName) {
     /** As a client sends it. */
     public ApiCall(
             HostedAccount account,
@@ -34,12 +36,23 @@ public record ApiCall(
             byte[] body,
             MessageOrigin origin,
             long heard) {
-        this(account, subject, reply, headers, body, origin, heard, CallScope.ACCOUNT, null);
+        this(account, subject, reply, headers, body, origin, heard, CallScope.ACCOUNT, null, "");
+    }
+
+    /** The same request on the subject of the stream that has taken over a name. */
+    public ApiCall redirected(String newSubject, String usedName) {
+        return new ApiCall(account, newSubject, reply, headers, body, origin, heard, scope, answered, usedName);
+    }
+
+    /** The name that the request's body and its answer have for the stream in the subject. */
+    public String askedName(String stream) {
+        return formerName.isEmpty() ? stream : formerName;
     }
 
     /** The same request, for this region's catalog to answer without looking further. */
     public ApiCall checked(Runnable whenAnswered) {
-        return new ApiCall(account, subject, reply, headers, body, origin, heard, CallScope.CHECKED, whenAnswered);
+        return new ApiCall(
+                account, subject, reply, headers, body, origin, heard, CallScope.CHECKED, whenAnswered, formerName);
     }
 
     /** Whether a node asks it for its part of another request, which is the one that is counted and audited. */
@@ -66,7 +79,7 @@ public record ApiCall(
     public ApiCall on(HostedAccount other) {
         return other == account
                 ? this
-                : new ApiCall(other, subject, reply, headers, body, origin, heard, scope, answered);
+                : new ApiCall(other, subject, reply, headers, body, origin, heard, scope, answered, formerName);
     }
 
     /** Runs {@code action} with this request on the loop of another host, and ends the turn there. */
@@ -76,7 +89,7 @@ public record ApiCall(
 
     /** The same request, as if it had reached this node at another time. */
     public ApiCall heardAt(long steady) {
-        return new ApiCall(account, subject, reply, headers, body, origin, steady, scope, answered);
+        return new ApiCall(account, subject, reply, headers, body, origin, steady, scope, answered, formerName);
     }
 
     /** Leaves the request to the next leader. It must have had no effect and no answer on this node. */

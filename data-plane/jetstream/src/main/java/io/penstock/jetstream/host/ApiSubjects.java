@@ -56,16 +56,26 @@ public final class ApiSubjects {
 
     /** The token that names a stream, as it stands in the subject; null when there is none. */
     public static String stream(String subject) {
+        int from = streamAt(subject);
+        return from < 0 ? null : tokenAt(subject, from);
+    }
+
+    static String tokenAt(String subject, int from) {
+        int end = subject.indexOf('.', from);
+        return subject.substring(from, end < 0 ? subject.length() : end);
+    }
+
+    /** Where the token that names a stream begins; -1 when there is none. */
+    static int streamAt(String subject) {
         int skip = startsWithAny(subject, API.length(), DEEPER) ? 3 : 2;
         int from = API.length();
         for (int i = 0; i < skip; i++) {
             from = subject.indexOf('.', from) + 1;
             if (from == 0) {
-                return null;
+                return -1;
             }
         }
-        int end = subject.indexOf('.', from);
-        return subject.substring(from, end < 0 ? subject.length() : end);
+        return from;
     }
 
     /** The name of the stream whose leader answers the request; null when the catalog does. */

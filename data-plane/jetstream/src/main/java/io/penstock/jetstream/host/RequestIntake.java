@@ -30,28 +30,39 @@ final class RequestIntake implements RequestHandler {
     /** Pulls and direct gets go straight to the loop of their stream; the others are ordered by the control loop. */
     @Override
     public void request(InboundMessage message, String subject) {
-        HostedAccount target = hostOf(ApiSubjects.asksForMessages(subject) ? ApiSubjects.leaderOf(subject) : null)
+        HostedAccount target = targetOf(subject);
+        ApiCall call = Redirects.follow(new ApiCall(
+                target,
+                subject,
+                message.reply(),
+                Messages.headers(message),
+                Messages.payload(message),
+                message.origin(),
+                subscriber.loop().steady()));
+        if (!call.formerName().isEmpty()) {
+            call = call.on(targetOf(call.subject()));
+        }
+        call.account().requests().submit(call);
+    }
+
+    private HostedAccount targetOf(String subject) {
+        return hostOf(ApiSubjects.asksForMessages(subject) ? ApiSubjects.leaderOf(subject) : null)
                 .existing(account.name());
-        long heard = subscriber.loop().steady();
-        target.requests()
-                .submit(new ApiCall(
-                        target,
-                        subject,
-                        message.reply(),
-                        Messages.headers(message),
-                        Messages.payload(message),
-                        message.origin(),
-                        heard));
+    }
+
+    /** An answer to flow control for the stream that its subject names. */
+    void flowControl(InboundMessage message) {
+        flowControl(message, Subjects.toUtf8(ApiSubjects.tokenAt(message.subject(), "$JS.FC.".length())));
     }
 
     @Override
-    public void flowControl(InboundMessage message) {
+    public void flowControl(InboundMessage message, String name) {
         String subject = message.subject();
         String[] tokens = subject.split("\\.");
         if (tokens.length < 4) {
             return;
         }
-        String name = Subjects.toUtf8(tokens[2]);
+
         byte[] headers = Messages.headers(message);
         GroupHost host = hostOf(name);
         host.loop().execute(() -> {

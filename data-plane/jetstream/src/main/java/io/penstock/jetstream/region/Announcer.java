@@ -2,7 +2,9 @@ package io.penstock.jetstream.region;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.host.GroupHost;
@@ -10,6 +12,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.Slices;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -106,6 +109,11 @@ final class Announcer implements OwnStreams.Watcher {
     @Override
     public void changed(String account, String stream) {
         StreamConfig config = control.account(account).context().spansRegions() ? streams.get(account, stream) : null;
+        Account shared = control.account(account).context().shared();
+        if ((config != null && Failover.isPromoted(config))
+                || !shared.remote().formerNames().isEmpty()) {
+            shared.remoteToChange().formerNames().set(FormerNames.HERE, stream, config);
+        }
         Change change = new Change(Change.Kind.STREAM, account, stream, config, null);
         put(change);
         if (config != null) {

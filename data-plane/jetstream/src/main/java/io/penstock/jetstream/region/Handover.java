@@ -2,7 +2,11 @@ package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.RemoteStream;
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
@@ -23,7 +27,7 @@ final class Handover {
     private final Runnable done;
     private final long deadline;
 
-    /** @param done runs when the mirror has everything, when the origin does not answer, or after 2 s */
+    /** @param done runs when the mirror has everything, when the origin does not answer, or after 2 s; a failover mirror gets 2 s more */
     Handover(PendingCall pending, StreamConfig mirror, OtherRegions others, RegionCalls calls, Runnable done) {
         this.pending = pending;
         this.mirror = mirror;
@@ -34,8 +38,9 @@ final class Handover {
     }
 
     void begin() {
+        RemoteStreams remote = pending.account().context().remote();
         List<RemoteStream> origins =
-                pending.account().context().remote().named(mirror.mirror().name());
+                remote.named(remote.formerNames().resolve(mirror.mirror().name()));
         if (origins.size() == 1 && others.inSync(origins.getFirst().region())) {
             awaitStop(origins.getFirst());
         } else {
@@ -57,10 +62,23 @@ final class Handover {
     private void awaitCopy(long sequence) {
         info(pending.account().host().options().region(), mirror.name(), info -> {
             if (lastSequence(info) >= sequence) {
-                done.run();
+                finish();
             } else {
                 pending.later(POLL_NANOS, () -> awaitCopy(sequence));
             }
+        });
+    }
+
+    /** A failover mirror first copies the final positions of the origin's consumers. */
+    private void finish() {
+        if (!Failover.isMirror(mirror)) {
+            done.run();
+            return;
+        }
+        LetterCalls letters = new LetterCalls(pending.account().context());
+        letters.ask(mirror.name(), FailoverService.copyNow(), _ -> {
+            letters.close();
+            pending.run(done);
         });
     }
 
@@ -71,7 +89,7 @@ final class Handover {
     private void info(String region, String stream, Consumer<ObjectNode> next) {
         long left = deadline - pending.waitedNanos();
         if (left <= 0) {
-            done.run();
+            finish();
             return;
         }
         String subject = "$JS.API.STREAM.INFO." + Subjects.fromUtf8(stream);
@@ -81,6 +99,6 @@ final class Handover {
                 region,
                 request,
                 left,
-                info -> pending.run(info == null ? done : () -> next.accept(info)));
+                info -> pending.run(info == null ? this::finish : () -> next.accept(info)));
     }
 }

@@ -48,7 +48,9 @@ final class MergedAnswers {
         others.sync(account, pending.then(() -> {
             Set<String> missing = new TreeSet<>(others.of(account));
             missing.removeIf(others::inSync);
-            if (missing.isEmpty() && account.context().remote().byName().isEmpty()) {
+            if (missing.isEmpty()
+                    && account.context().remote().byName().isEmpty()
+                    && account.context().remote().formerNames().isEmpty()) {
                 pending.answerHere();
             } else {
                 withMissing.accept(missing);
@@ -158,7 +160,12 @@ final class MergedAnswers {
     private static void names(
             PendingCall pending, Requests.StreamsPaged request, List<MergedStreams.Entry> all, Set<String> missing) {
         Map<String, Boolean> away = new LinkedHashMap<>();
-        all.forEach(entry -> away.merge(entry.name(), missing.contains(entry.region()), Boolean::logicalAnd));
+        // A client goes on to use the name that it finds for a subject, and its permissions may know only the first.
+        boolean lookup = request.subject() != null
+                && !request.subject().isEmpty()
+                && !pending.call().trusted();
+        all.forEach(entry -> away.merge(
+                lookup ? entry.firstName() : entry.name(), missing.contains(entry.region()), Boolean::logicalAnd));
         ObjectNode fields = JetStreamJson.object();
         List<String> page = page(List.copyOf(away.keySet()), request.offset(), Views.NAMES_PAGE, fields);
         page.forEach(fields.putArray("streams")::add);

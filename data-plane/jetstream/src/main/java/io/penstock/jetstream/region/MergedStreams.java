@@ -17,7 +17,13 @@ import java.util.Map;
 /** Collects an account's streams of all regions that match a subject, in slices. Owned by the control loop. */
 final class MergedStreams {
     /** @param offset its place in its own region's list */
-    record Entry(String region, String name, Promotion promotion, int offset) {}
+    record Entry(String region, String name, Promotion promotion, int offset) {
+        String firstName() {
+            return promotion.formerNames().isEmpty()
+                    ? name
+                    : promotion.formerNames().getFirst();
+        }
+    }
 
     private final String own;
     private final Iterator<StreamConfig> local;

@@ -6,10 +6,12 @@ import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.function.Function;
@@ -30,7 +32,7 @@ final class PromoteRequest {
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }
-        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote::config);
+        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote::current);
         String verb = DryRun.asked(call) ? "CHECK_UPDATE." : "UPDATE.";
         String subject = "$JS.API.STREAM." + verb + Subjects.fromUtf8(stream.name());
         return new ApiCall(
@@ -54,7 +56,11 @@ final class PromoteRequest {
         StreamConfig origin = stream.mirror().external() == null
                 ? remote.apply(stream.mirror().name())
                 : null;
-        if (subjects.isEmpty() && (origin == null || origin.subjects().isEmpty())) {
+        boolean failover = origin != null && Failover.isMirror(stream);
+        if (subjects.isEmpty()
+                && (origin == null
+                        || (origin.subjects().isEmpty()
+                                && (!failover || origin.sources().isEmpty())))) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "the origin is not a stream with subjects in another region: name the subjects in the request");
         }
@@ -63,10 +69,13 @@ final class PromoteRequest {
         if (origin != null) {
             takeOver(stream, origin, config);
         }
+        if (failover) {
+            takeOverForWorkers(stream, origin, config);
+        }
         return config.build();
     }
 
-    /** What the origin's publishers rely on. Limits, retention, storage and placement stay the mirror's. */
+    /** What the origin's publishers rely on. Limits, storage and placement stay the mirror's. */
     private static void takeOver(StreamConfig mirror, StreamConfig origin, StreamConfig.Builder config) {
         if (origin.allowMsgCounter()) {
             throw JsError.STREAM_INVALID_CONFIG.raise("a mirror of a counter stream can not be promoted");
@@ -83,5 +92,22 @@ final class PromoteRequest {
                 .allowAtomic(origin.allowAtomic())
                 .allowBatched(origin.allowBatched())
                 .allowMsgSchedules(origin.allowMsgSchedules());
+    }
+
+    /** What the origin's consumers and buckets rely on. */
+    private static void takeOverForWorkers(StreamConfig mirror, StreamConfig origin, StreamConfig.Builder config) {
+        config.retention(origin.retention())
+                .sources(origin.sources())
+                .consumerLimits(origin.consumerLimits())
+                .denyDelete(mirror.denyDelete() || origin.denyDelete())
+                .denyPurge(mirror.denyPurge() || (origin.denyPurge() && !mirror.allowRollupHdrs()));
+        if (origin.retention() != RetentionPolicy.LIMITS || Failover.isBucket(origin)) {
+            config.discard(origin.discard())
+                    .discardNewPerSubject(origin.discardNewPerSubject())
+                    .maxMsgsPerSubject(origin.maxMsgsPerSubject());
+        }
+        if (Failover.isBucket(origin)) {
+            config.maxAge(origin.maxAge()).duplicateWindow(origin.duplicateWindow());
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.Redirects;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -50,20 +52,29 @@ final class RegionCalls {
 
     private static final long WAIT_NANOS = 2_000_000_000L;
 
-    /** What a region is asked. */
-    record Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin) {
+    /**
+     * What a region is asked.
+     *
+     * @param formerName that of a forwarded {@link ApiCall}; null when the request is addressed to the region
+     */
+    record Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin, String formerName) {
+        Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin) {
+            this(subject, reply, headers, body, origin, null);
+        }
+
         static Request of(ApiCall call) {
-            return new Request(call.subject(), call.reply(), call.headers(), call.body(), call.origin());
+            return new Request(
+                    call.subject(), call.reply(), call.headers(), call.body(), call.origin(), call.formerName());
         }
 
         private byte[] encode() {
-            return new ByteWriter(256 + body.length)
+            ByteWriter out = new ByteWriter(256 + body.length)
                     .latin(subject)
                     .latin(reply == null ? "" : reply)
                     .block(headers)
                     .block(body)
-                    .block(origin == null ? Headers.NONE : JetStreamJson.write(origin))
-                    .toBytes();
+                    .block(origin == null ? Headers.NONE : JetStreamJson.write(origin));
+            return (formerName == null ? out : out.text(formerName)).toBytes();
         }
 
         private static Request decode(byte[] bytes) {
@@ -78,7 +89,8 @@ final class RegionCalls {
                     reply.isEmpty() ? null : reply,
                     headers,
                     body,
-                    origin.length == 0 ? null : JetStreamJson.readOwn(origin, MessageOrigin.class));
+                    origin.length == 0 ? null : JetStreamJson.readOwn(origin, MessageOrigin.class),
+                    in.hasMore() ? in.text() : null);
         }
     }
 
@@ -146,17 +158,7 @@ final class RegionCalls {
             return;
         }
         Request request = Request.decode(Messages.payload(message));
-        long heard = control.loop().steady();
-        ApiCall call = new ApiCall(
-                account,
-                request.subject,
-                request.reply,
-                request.headers,
-                request.body,
-                request.origin,
-                heard,
-                CallScope.REGION,
-                null);
+        ApiCall call = callOf(account, request);
         if (call.isPart()) {
             // The account's queue may be paused by requests that wait for a part from the asker's region.
             control.execute(() -> account.requests().answer(call));
@@ -170,6 +172,30 @@ final class RegionCalls {
             early.decrementAndGet();
             account.requests().submit(call);
         }
+    }
+
+    private ApiCall callOf(HostedAccount account, Request request) {
+        long heard = control.loop().steady();
+        String formerName = request.formerName == null ? "" : request.formerName;
+        Function<CallScope, ApiCall> call = scope -> new ApiCall(
+                account,
+                request.subject,
+                request.reply,
+                request.headers,
+                request.body,
+                request.origin,
+                heard,
+                scope,
+                null,
+                formerName);
+        if (request.formerName != null) {
+            // The sender's region may not have heard of a promotion yet.
+            ApiCall redirected = Redirects.follow(call.apply(CallScope.ACCOUNT));
+            if (!redirected.subject().equals(request.subject)) {
+                return redirected;
+            }
+        }
+        return call.apply(CallScope.REGION);
     }
 
     /** The client's node announces its inbox and another node forwards its request, so the request can arrive first. */

@@ -14,6 +14,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -203,7 +204,8 @@ final class RegionChanges {
         StreamConfig before = own.get(pending.account().name(), name);
         StreamConfig config = updated(update, before);
         Runnable proceed = () -> pending.answerHere(update);
-        if (config == null || new HashSet<>(before.subjects()).containsAll(config.subjects())) {
+        boolean failsOver = config != null && Failover.isMirror(before) && config.mirror() == null;
+        if (config == null || (!failsOver && new HashSet<>(before.subjects()).containsAll(config.subjects()))) {
             proceed.run();
         } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {
             claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, proceed).begin());
@@ -229,7 +231,7 @@ final class RegionChanges {
             update(pending, PromoteRequest.asUpdate(pending.call(), existing(pending, name), remote), name);
         };
         if (mirror.mirror() != null
-                && pending.account().context().remote().config(mirror.mirror().name()) == null) {
+                && pending.account().context().remote().current(mirror.mirror().name()) == null) {
             others.sync(pending.account(), pending.then(proceed));
         } else {
             proceed.run();

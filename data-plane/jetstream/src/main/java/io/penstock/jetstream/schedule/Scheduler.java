@@ -64,9 +64,16 @@ public final class Scheduler implements StreamFeature {
     @Override
     public void reconfigured() {
         StreamConfig config = stream.machine().config();
-        running = !config.sealed() && !MetadataFlag.SUSPENDED.isSet(config);
+        running = !config.sealed()
+                && !MetadataFlag.SUSPENDED.isSet(config)
+                && !stream.account().isFailedOver(config);
         cancel();
         arm();
+    }
+
+    @Override
+    public void regionsChanged() {
+        reconfigured();
     }
 
     @Override

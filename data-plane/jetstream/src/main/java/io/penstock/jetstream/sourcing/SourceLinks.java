@@ -2,10 +2,12 @@ package io.penstock.jetstream.sourcing;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,6 +40,9 @@ public final class SourceLinks implements StreamFeature {
     /** Whether the links have yet to hear that messages were removed. */
     private boolean roomMade;
 
+    /** Whether a failover mirror has taken over the sources, with their consumers. */
+    private boolean failedOver;
+
     public SourceLinks(StreamLeader stream) {
         this.stream = stream;
         this.budget = new BufferBudget(stream.account());
@@ -66,9 +71,14 @@ public final class SourceLinks implements StreamFeature {
         Map<String, Source> sources = stream.machine().sources();
         Map<String, Integer> byName = new HashMap<>();
         sources.values().forEach(source -> byName.merge(source.config().name(), 1, Integer::sum));
+        StreamConfig config = stream.machine().config();
+        failedOver = stream.account().isFailedOver(config);
         ConsumerRequest.Target target = new ConsumerRequest.Target(
-                stream.name(), stream.account().name(), stream.group().options().domain());
-        boolean copies = Stall.ofConfig(stream.machine().config()) == null;
+                Failover.firstName(config),
+                stream.account().name(),
+                stream.group().options().domain(),
+                Failover.isMirror(config));
+        boolean copies = Stall.ofConfig(config) == null && !failedOver;
         Map<String, SourceLink> before = new LinkedHashMap<>(links);
         Set<String> obsolete = new TreeSet<>(deletions);
         deletions = new TreeSet<>();
@@ -81,6 +91,7 @@ public final class SourceLinks implements StreamFeature {
             }
             SourceLink link = before.get(source.key());
             boolean same = link != null
+                    && link.requests().forFailover() == requests.forFailover()
                     && link.source().config().equals(source.config())
                     && Objects.equals(link.requests().deleteSubject(), requests.deleteSubject());
             if (copies) {
@@ -100,6 +111,13 @@ public final class SourceLinks implements StreamFeature {
             stop();
         } else if (timer == null) {
             timer = stream.group().loop().schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    @Override
+    public void regionsChanged() {
+        if (failedOver != stream.account().isFailedOver(stream.machine().config())) {
+            reconfigured();
         }
     }
 
@@ -150,6 +168,9 @@ public final class SourceLinks implements StreamFeature {
 
     /** A single attempt, as in nats-server. Only a work-queue or interest stream has a consumer of this name. */
     private void deleteConsumer(String subject) {
+        if (failedOver) {
+            return;
+        }
         stream.account().send(subject, "$JSC.R." + Handshake.token(stream), Headers.NONE, Headers.NONE);
     }
 

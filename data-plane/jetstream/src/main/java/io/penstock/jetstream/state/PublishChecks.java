@@ -3,6 +3,7 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -70,7 +71,8 @@ final class PublishChecks {
                     : JsError.MESSAGE_INCR_INVALID.of();
         }
         boolean other = headers.expectedStream != null
-                && !headers.expectedStream.equals(stream.config().name());
+                && !headers.expectedStream.equals(stream.config().name())
+                && !Failover.formerNames(stream.config()).contains(headers.expectedStream);
         return other ? JsError.STREAM_NOT_MATCH.of() : null;
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.ApplyResult.Status;
 import io.penstock.jetstream.state.archive.ArchiveRecord;
+import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.mqtt.MqttApplier;
@@ -70,6 +71,7 @@ public final class RecordApplier {
             case MQTT -> mqtt(stream, now, MqttRecord.decode(in));
             case SOURCED -> SourcedRecord.apply(stream, now, in);
             case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
+            case FAILOVER -> FailoverRecord.apply(stream, now, in);
             case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
             case STREAM_UPDATE -> update(stream, in);
             case PURGE -> purge(stream, in);
@@ -251,7 +253,8 @@ public final class RecordApplier {
         String name = in.text();
         ConsumerAction action = ConsumerAction.fromWire(in.text());
         int limit = (int) in.varint();
-        consumers.put(name, JetStreamJson.readOwn(in.block(), ConsumerConfig.class), action, now, limit);
+        ConsumerConfig config = JetStreamJson.readOwn(in.block(), ConsumerConfig.class);
+        consumers.put(name, config, action, now, limit, in.hasMore() ? new ConsumerOrigin(in.text(), "") : null);
         return Status.DONE;
     }
 

@@ -25,7 +25,7 @@ public enum RecordType {
     PUBLISH_FAST(20),
     /** Removes one message. Body: sequence, whether to erase. */
     MESSAGE_DELETE(6),
-    /** Makes or updates a consumer. Body: name, action, limit, configuration. */
+    /** Makes or updates a consumer. Body: name, action, limit, configuration; after a failover, the stream name that was asked. */
     CONSUMER_PUT(7),
     /** Removes a consumer. Body: name. */
     CONSUMER_DELETE(8),
@@ -83,7 +83,9 @@ public enum RecordType {
     /** Changes the MQTT sessions of a queue. Needs cluster version 7. Body: see {@code MqttRecord}. */
     MQTT(43),
     /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. Needs cluster version 8. */
-    IMPORT_PART(44);
+    IMPORT_PART(44),
+    /** What a failover mirror copies beside messages. Needs cluster version 10. Body: see {@link FailoverRecord}. */
+    FAILOVER(45);
 
     /**
      * A bit in the type's byte. The record's time may be earlier than its stream's last one, so the stream keeps its

@@ -45,7 +45,7 @@ public final class RestoredStream {
         if (scratch.consumer(name) != null) {
             throw new IllegalArgumentException("consumer " + name + " is in the archive twice");
         }
-        scratch.consumerRecords().put(name, config, ConsumerAction.CREATE, now, limit);
+        scratch.consumerRecords().put(name, config, ConsumerAction.CREATE, now, limit, null);
         ConsumerProgress checked = progress.within(lastSequence, config.ackPolicy());
         scratch.consumerTable().edit(scratch.consumer(name), consumer -> consumer.take(checked));
     }

@@ -1,9 +1,11 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.feature.MessageHolder;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -74,7 +76,9 @@ final class Retention {
             trimAfter = "";
         }
         trimming = true;
-        if (next.retention() != before.retention()) {
+        // A failover mirror may lack consumers that its origin kept messages for.
+        boolean keepsAll = Failover.isMirror(before) && next.retention() == RetentionPolicy.INTEREST;
+        if (next.retention() != before.retention() && !keepsAll) {
             sweepFrom = 1;
         }
         start();
@@ -160,7 +164,7 @@ final class Retention {
 
     /** Whether some consumer or the {@link MessageHolder} waits for messages on this subject. */
     boolean hasInterest(String subject) {
-        return consumers.byFilter().anyMatching(subject, _ -> true)
+        return consumers.byFilter().anyMatching(subject, Retention::retains)
                 || (features.holder() != null && features.holder().needs(Long.MAX_VALUE, subject));
     }
 
@@ -170,7 +174,8 @@ final class Retention {
             case LIMITS -> {}
             case WORKQUEUE -> {
                 // Only a mirror or source shares messages with a worker. Earlier releases have no such consumers.
-                if (consumers.anyFlowControlled()) {
+                // A promoted stream may also have consumers from its time as a mirror.
+                if (consumers.anyFlowControlled() || Failover.isPromoted(stream.config())) {
                     removeUnlessNeeded(sequence);
                 } else {
                     stream.remove(sequence, null, false);
@@ -186,7 +191,7 @@ final class Retention {
             return;
         }
         searches.finishFor(sequence);
-        Predicate<ConsumerState> needs = consumer -> consumer.needs(sequence);
+        Predicate<ConsumerState> needs = consumer -> consumer.needs(sequence) && retains(consumer);
         if (consumers.byFilter().anyUnfiltered(needs)) {
             return;
         }
@@ -215,13 +220,19 @@ final class Retention {
     /** Whether a consumer has come past a message. A work queue keeps the others for consumers to come. */
     private boolean wasReached(long sequence) {
         String subject = store.subjectOf(sequence);
-        return subject != null
-                && consumers
-                        .byFilter()
-                        .anyMatching(
-                                subject,
-                                consumer ->
-                                        consumer.startSequence() <= sequence && sequence <= consumer.deliveredStream());
+        return subject != null && consumers.byFilter().anyMatching(subject, consumer -> hasPassed(consumer, sequence));
+    }
+
+    private boolean hasPassed(ConsumerState consumer, long sequence) {
+        // Reading a job on the mirror did not do it. A copy's start is its last ack floor.
+        boolean covers = Failover.isPromoted(stream.config())
+                ? consumer.origin() != null && ConsumerRules.counts(consumer.config())
+                : consumer.startSequence() <= sequence;
+        return covers && sequence <= consumer.deliveredStream() && retains(consumer);
+    }
+
+    static boolean retains(ConsumerState consumer) {
+        return !ConsumerRules.feedsFailover(consumer.config());
     }
 
     private void sweep() {

@@ -1,10 +1,13 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -28,6 +31,7 @@ import java.util.function.IntUnaryOperator;
  */
 public final class SourcedRecord {
     private static final List<String> NOT_MIRRORED = List.of("Nats-Expected-", "Nats-Batch-");
+    private static final List<String> SOURCED = List.of(Source.HEADER + ":");
     private static final List<String> NOT_SOURCED = List.of("Nats-Expected-", "Nats-Batch-", Source.HEADER + ":");
 
     /**
@@ -128,6 +132,7 @@ public final class SourcedRecord {
         PublishResult result = new PublishResult();
         long lastTime = 0;
         int taken = 0;
+        boolean failover = Failover.isMirror(stream.config());
         while (in.hasMore()) {
             sequence = in.varint();
             long time = in.varint();
@@ -139,6 +144,9 @@ public final class SourcedRecord {
             store(now, time, subject, result);
             if (result.error != null) {
                 break;
+            }
+            if (failover) {
+                followSource(time);
             }
             position = sequence;
             lastTime = time;
@@ -154,6 +162,18 @@ public final class SourcedRecord {
             stream.messages().touched();
         }
         return new Result(taken, result.error, republished);
+    }
+
+    /** The origin's sources continue behind the last of their messages that the mirror has. */
+    private void followSource(long time) {
+        if (HeaderEdits.hasAny(message.array, message.headersOffset, message.headersLength, SOURCED)) {
+            String header = Headers.value(message.copyHeaders(), Source.HEADER);
+            SourcePosition position =
+                    header == null ? null : SourcePosition.ofHeader(Subjects.toUtf8(header), time, sequence);
+            if (position != null) {
+                stream.features().positions().follow(position);
+            }
+        }
     }
 
     private void store(long now, long time, String subject, PublishResult result) {

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerOps;
+import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
@@ -12,6 +14,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
 import java.time.Instant;
 
 /** Applies the records that create, change and remove the consumers of one stream, and those with their progress. */
@@ -33,18 +36,44 @@ final class StreamConsumers {
      *
      * @throws io.penstock.protocol.jetstream.JsException when the request does not fit what is there; nothing changed
      */
-    void put(String name, ConsumerConfig requested, ConsumerAction action, long now, int limit) {
+    void put(String name, ConsumerConfig requested, ConsumerAction action, long now, int limit, ConsumerOrigin origin) {
         ConsumerState existing = table.get(name);
         if (existing == null) {
             ConsumerRules.checkNew(stream.config(), table, requested, action, limit);
             stream.touched();
-            searches.begin(table.create(name, now, requested), stream.config());
+            ConsumerState created = table.create(name, now, requested);
+            searches.begin(table.edit(created, consumer -> consumer.origin(origin)), stream.config());
             return;
         }
         ConsumerConfig next = ConsumerRules.keepingPause(existing.config(), requested);
         ConsumerRules.checkUpdate(stream.config(), table, existing, next, action);
         if (!next.equals(existing.config())) {
             configure(existing, next);
+        }
+    }
+
+    /** Creates or replaces the copy of a consumer. A consumer that a client made on the mirror stays as it is. */
+    void copy(ConsumerCopy copy, long now, int limit) {
+        ConsumerState existing = table.get(copy.name());
+        ConsumerState target;
+        if (existing == null) {
+            ConsumerRules.checkNew(stream.config(), table, copy.config(), ConsumerAction.CREATE, limit);
+            target = table.create(copy.name(), now, copy.config());
+        } else if (existing.origin() == null) {
+            throw JsError.CONSUMER_NAME_EXIST.raise();
+        } else {
+            target = existing.config().equals(copy.config()) ? existing : table.configure(existing, copy.config());
+        }
+        ConsumerState copied = table.edit(target, consumer -> {
+            consumer.origin(copy.origin());
+            // A memory stream applies its log again after a restart, without its messages.
+            if (copy.progress().deliveredStream() <= stream.store().state().lastSequence()) {
+                consumer.take(copy.progress());
+            }
+        });
+        stream.touched();
+        if (existing == null) {
+            stream.events().consumerAdded(copied);
         }
     }
 
@@ -80,7 +109,9 @@ final class StreamConsumers {
         if (state.config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             retention.flowControlledRemoved();
         }
-        retention.interestChanged();
+        if (Retention.retains(state)) {
+            retention.interestChanged();
+        }
         return true;
     }
 
@@ -127,7 +158,7 @@ final class StreamConsumers {
             case ConsumerOps.DELIVER -> {
                 long sequence = consumer.deliveredStream() + in.varint();
                 consumer.deliver(sequence, now, now + consumer.ackWait(1));
-                if (consumer.config().ackPolicy() == AckPolicy.NONE) {
+                if (consumer.config().ackPolicy() == AckPolicy.NONE && Retention.retains(consumer)) {
                     retention.acknowledged(sequence);
                 }
             }

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -115,9 +116,13 @@ public final class StreamMachine implements Checkpointed {
         StreamConfig before = config();
         Set<String> sourced = sources().keySet();
         configure(next);
-        features()
-                .positions()
-                .reconfigured(sourced, sources().keySet(), store.state().firstSequence());
+        if (Failover.isMirror(before)) {
+            FailoverRecord.reconfigured(this);
+        } else {
+            features()
+                    .positions()
+                    .reconfigured(sourced, sources().keySet(), store.state().firstSequence());
+        }
         retention.reconfigured(before);
         messages.events().reconfigured();
     }

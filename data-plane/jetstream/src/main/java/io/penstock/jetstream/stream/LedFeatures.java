@@ -66,6 +66,12 @@ final class LedFeatures {
         }
     }
 
+    void regionsChanged() {
+        if (running) {
+            features.forEach(StreamFeature::regionsChanged);
+        }
+    }
+
     void deleted() {
         features.forEach(StreamFeature::deleted);
     }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.mqtt.UnheardRefusals;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -21,7 +22,8 @@ final class PublishReplies {
 
     private final AccountContext account;
     private final StreamMachine machine;
-    private final PubAcks pubAcks;
+    private final String domain;
+    private volatile PubAcks pubAcks;
     private final Republisher republisher;
     private final UnheardRefusals mqttRefusals;
     private final Runnable recordLatency = this::recordLatency;
@@ -37,7 +39,8 @@ final class PublishReplies {
     PublishReplies(AccountContext account, StreamMachine machine, String domain) {
         this.account = account;
         this.machine = machine;
-        this.pubAcks = new PubAcks(machine.config().name(), domain);
+        this.domain = domain;
+        this.pubAcks = new PubAcks(Failover.firstName(machine.config()), domain);
         this.republisher = new Republisher(account, machine);
         this.mqttRefusals = new UnheardRefusals(account);
     }
@@ -48,6 +51,7 @@ final class PublishReplies {
     }
 
     void reconfigured() {
+        pubAcks = new PubAcks(Failover.firstName(machine.config()), domain);
         republisher.configure();
     }
 

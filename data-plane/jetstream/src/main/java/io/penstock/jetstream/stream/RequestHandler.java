@@ -10,6 +10,6 @@ public interface RequestHandler {
     /** Takes the request as if it had come on another subject. */
     void request(InboundMessage message, String subject);
 
-    /** An answer to a push consumer's flow control. */
-    void flowControl(InboundMessage message);
+    /** An answer to a push consumer's flow control, for the stream with this own name. */
+    void flowControl(InboundMessage message, String stream);
 }

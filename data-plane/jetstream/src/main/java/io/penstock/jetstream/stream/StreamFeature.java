@@ -18,6 +18,9 @@ public interface StreamFeature extends StreamEvents {
     /** The stream was deleted. Called after {@link #stop}. */
     default void deleted() {}
 
+    /** The account's streams in other regions have changed. */
+    default void regionsChanged() {}
+
     /** @param wanted asked when a stream begins to serve and when its configuration changes, until it is true */
     record Kind(
             Class<? extends StreamFeature> type,

@@ -311,6 +311,8 @@ public final class StreamLeader implements StreamEvents {
     void regionsChanged() {
         publishes.regionsChanged();
         if (serving) {
+            consumers.regionsChanged();
+            features.regionsChanged();
             subscriptions.all(machine.config());
         }
     }

@@ -1,12 +1,14 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A stream that lies on this node of a cluster, led here or not: takes its share of the direct gets. Owned by the loop.
@@ -18,14 +20,13 @@ final class StreamReplica implements StreamEvents {
     private final GroupContext group;
     private final AccountStreams account;
     private final StreamMachine machine;
-    private final List<InternalSubscription> subscriptions = new ArrayList<>();
-
-    private String subscribed = "";
+    private final Interest gets;
 
     StreamReplica(GroupContext group, AccountStreams account, StreamMachine machine) {
         this.group = group;
         this.account = account;
         this.machine = machine;
+        this.gets = new Interest(account.context(), QUEUE);
         account.hold(this);
         watch();
     }
@@ -64,19 +65,13 @@ final class StreamReplica implements StreamEvents {
                 && machine.config().allowDirect()
                 && account.serving()
                 && group.assignments().knows(machine);
-        String subject = wanted
-                ? StreamSubscriptions.directGets(
-                        machine.config(), account.context().remote().standing(machine.config()))
-                : "";
-        if (!subject.equals(subscribed)) {
-            unsubscribe();
+        Map<String, InternalHandler> patterns = new TreeMap<>();
+        if (wanted) {
+            Standing standing = account.context().remote().standing(machine.config());
+            StreamSubscriptions.directGets(account.context(), machine.config(), standing)
+                    .forEach(pattern -> patterns.put(pattern, account.requests()::request));
         }
-        if (wanted && subscriptions.isEmpty()) {
-            subscribed = subject;
-            subscriptions.add(account.context().client().subscribeQueue(subject, QUEUE, account.requests()::request));
-            subscriptions.add(
-                    account.context().client().subscribeQueue(subject + ".>", QUEUE, account.requests()::request));
-        }
+        gets.only(patterns);
     }
 
     private void show(boolean readable) {
@@ -84,14 +79,9 @@ final class StreamReplica implements StreamEvents {
                 .readable(machine.config().name(), this, group.loopContext().index(), readable);
     }
 
-    private void unsubscribe() {
-        subscriptions.forEach(InternalSubscription::close);
-        subscriptions.clear();
-    }
-
     void close() {
         show(false);
-        unsubscribe();
+        gets.none();
         machine.listen(StreamEvents.NONE);
         account.drop(this);
     }

@@ -5,12 +5,14 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The subjects on which a stream's leader listens. Owned by the loop.
@@ -52,11 +54,21 @@ final class StreamSubscriptions {
     }
 
     /**
-     * The pattern of a stream's direct gets. Gateways announce interest only in the literal {@code DIRECT.GET} and {@code
+     * The patterns of a stream's direct gets. Gateways announce interest only in the literal {@code DIRECT.GET} and {@code
      * MSG.NEXT}, so with a wildcard there a stream that shares its name gets no requests from other regions.
      */
-    static String directGets(StreamConfig config, Standing standing) {
-        return "$JS.API.DIRECT." + (standing.sharesName() ? "*." : "GET.") + Subjects.fromUtf8(config.name());
+    static List<String> directGets(AccountContext account, StreamConfig config, Standing standing) {
+        String prefix = "$JS.API.DIRECT." + (standing.sharesName() ? "*." : "GET.");
+        return readTokens(account, config)
+                .flatMap(token -> Stream.of(prefix + token, prefix + token + ".>"))
+                .toList();
+    }
+
+    /** The names under which a stream takes pulls and direct gets: none once a promoted mirror has its name. */
+    private static Stream<String> readTokens(AccountContext account, StreamConfig config) {
+        return account.remote().formerNames().isTaken(config)
+                ? Stream.empty()
+                : Failover.names(config).stream().map(Subjects::fromUtf8);
     }
 
     /** Listens for publishes, pulls and flow control. */
@@ -68,16 +80,21 @@ final class StreamSubscriptions {
             // The account hears the rest for all its streams.
             return;
         }
-        String token = Subjects.fromUtf8(name);
+
         Map<String, InternalHandler> reads = new TreeMap<>();
-        reads.put("$JS.API.CONSUMER.MSG." + (standing.sharesName() ? "*." : "NEXT.") + token + ".*", requests::request);
+        String pulls = "$JS.API.CONSUMER.MSG." + (standing.sharesName() ? "*." : "NEXT.");
+        readTokens(account, config).forEach(token -> reads.put(pulls + token + ".*", requests::request));
         if (!account.loopContext().clustered() && config.allowDirect()) {
             // In a cluster each replica takes these.
-            reads.put(directGets(config, standing), requests::request);
-            reads.put(directGets(config, standing) + ".>", requests::request);
+            directGets(account, config, standing).forEach(pattern -> reads.put(pattern, requests::request));
         }
         readers.only(reads);
-        flowControl.only(Map.of("$JS.FC." + token + ".>", requests::flowControl));
+        Map<String, InternalHandler> answers = new TreeMap<>();
+        Failover.names(config)
+                .forEach(each -> answers.put(
+                        "$JS.FC." + Subjects.fromUtf8(each) + ".>",
+                        message -> requests.flowControl(message, config.name())));
+        flowControl.only(answers);
     }
 
     void onlyPublishes(List<String> subjects) {

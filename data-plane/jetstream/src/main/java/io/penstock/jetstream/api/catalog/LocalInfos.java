@@ -39,12 +39,7 @@ public final class LocalInfos {
             StreamLeader stream = account.stream(name);
             if (stream != null) {
                 ObjectNode info = JetStreamJson.tree(Views.stream(stream, false, host.clustered(), null, null));
-                found.put(
-                        name,
-                        stream.account()
-                                .remote()
-                                .standing(stream.machine().config())
-                                .addTo(info));
+                found.put(name, Views.addRegions(stream.account(), stream.machine(), info));
             }
         };
         List<String> here =

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.catalog;
 
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -16,6 +17,9 @@ public final class RegionChecks {
 
     /** @param before its configuration so far, null for a new one */
     static void check(HostedAccount account, StreamConfig config, StreamConfig before) {
+        if (Failover.isMirror(config) && (before == null || !Failover.isMirror(before))) {
+            checkFailover(account, config.mirror().name());
+        }
         String own = account.host().options().region();
         if (own.isEmpty()) {
             return;
@@ -32,6 +36,10 @@ public final class RegionChecks {
             if (!MqttStreams.isMqtt(config.name()) && remote.config(config.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
+            // Only the mirror for a failback may have a former name.
+            if (!Failover.isMirror(config) && remote.formerNames().holder(config.name()) != null) {
+                throw JsError.STREAM_NAME_EXIST.raise();
+            }
         } else if (elsewhere && !placed.equals(placedIn(before))) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration update can not move a stream from region \""
                     + own + "\" to \"" + placed + "\": mirror it there and promote the mirror");
@@ -39,6 +47,15 @@ public final class RegionChecks {
         // A stream that has a conflict, or is superseded, can still be changed.
         Set<String> had = new HashSet<>(before == null ? List.of() : before.subjects());
         StreamAdmission.checkOverlap(config, subject -> !had.contains(subject) && remote.overlaps(config, subject));
+    }
+
+    private static void checkFailover(HostedAccount account, String origin) {
+        RemoteStreams remote = account.context().remote();
+        String name = remote.formerNames().resolve(origin);
+        if (!account.context().spansRegions()
+                || (remote.config(name) == null && StreamAdmission.configOf(account, name) != null)) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("a failover mirror needs an origin in another region");
+        }
     }
 
     /** The region that a configuration asks for; empty for any. */

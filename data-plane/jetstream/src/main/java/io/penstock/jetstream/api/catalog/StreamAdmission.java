@@ -13,9 +13,11 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
@@ -24,6 +26,8 @@ import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
@@ -55,6 +59,12 @@ public final class StreamAdmission {
     public static StreamConfig forCreate(
             HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
         StreamConfig asked = request.config();
+        if (existing != null && Failover.isPromoted(existing) && declares(asked, existing)) {
+            return existing;
+        }
+        if (existing == null && request.byFormerName()) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
         if (MqttStreams.isMqtt(asked.name())) {
             if (existing != null) {
                 return existing;
@@ -77,6 +87,30 @@ public final class StreamAdmission {
         return rules(account, wanted, request.pedantic()).check(wanted);
     }
 
+    /** An application declares the stream that it once made, and cannot know the limits and placement of its successor. */
+    private static boolean declares(StreamConfig asked, StreamConfig promoted) {
+        List<String> subjects = asked.subjects().isEmpty() && asked.sources().isEmpty()
+                ? List.of(Failover.firstName(promoted))
+                : asked.subjects();
+        return asked.mirror() == null
+                && asked.retention() == promoted.retention()
+                && Set.copyOf(subjects).equals(Set.copyOf(promoted.subjects()));
+    }
+
+    /** An update under a former name leaves alone where and how the promoted stream is stored. */
+    private static StreamConfig keepingStorage(StreamConfig before, StreamConfig asked, String formerName) {
+        return asked.toBuilder()
+                .subjects(
+                        asked.subjects().isEmpty() && asked.sources().isEmpty()
+                                ? List.of(formerName)
+                                : asked.subjects())
+                .placement(before.placement())
+                .numReplicas(before.numReplicas())
+                .storage(before.storage())
+                .persistMode(before.persistMode())
+                .build();
+    }
+
     /** Refuses without a queue, so that a late dead letter does not outlive the deletion of the MQTT streams. */
     private static int queueReplicas(HostedAccount account) {
         StreamConfig queue = configOf(account, MqttStreams.QUEUE);
@@ -88,6 +122,9 @@ public final class StreamAdmission {
 
     public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
         StreamConfig asked = request.config();
+        if (request.byFormerName()) {
+            asked = keepingStorage(before, asked, call.formerName());
+        }
         if (MqttStreamConfigs.RESIZE_REPLY.equals(call.reply())) {
             // The queue's leader may not have seen the tenant's latest settings.
             asked = MqttStreamConfigs.hasDefaultSize(before)
@@ -118,6 +155,9 @@ public final class StreamAdmission {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     feature + " not supported until every server of the cluster is upgraded");
         }
+        if (Failover.isMirror(config) && assignments != null && !assignments.supports(ClusterFeature.FAILOVER)) {
+            throw FailoverService.notUpgraded();
+        }
         if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.supports(ClusterFeature.MQTT)) {
             throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT needs all servers of the cluster to be upgraded");
         }
@@ -130,10 +170,11 @@ public final class StreamAdmission {
                 account.host().options(),
                 limits(account, Math.max(1, config.numReplicas())),
                 pedantic,
-                name -> configOf(account, name));
+                name -> configOf(
+                        account, account.context().remote().formerNames().resolve(name)));
     }
 
-    private static StreamConfig configOf(HostedAccount account, String name) {
+    static StreamConfig configOf(HostedAccount account, String name) {
         Assignments assignments = account.host().assignments();
         if (assignments != null) {
             StreamAssignment assigned = assignments.get(account.name(), name);

@@ -16,6 +16,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
@@ -23,11 +24,13 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -94,7 +97,7 @@ public final class ConsumerChanges {
         }
         int streamAt = durableForm ? 5 : 4;
         String streamName = tokens.length > streamAt ? Subjects.toUtf8(tokens[streamAt]) : "";
-        if (!streamName.equals(request.streamName() == null ? "" : request.streamName())) {
+        if (!call.askedName(streamName).equals(request.streamName() == null ? "" : request.streamName())) {
             throw JsError.STREAM_MISMATCH.raise();
         }
         boolean named = !durableForm && tokens.length > 5;
@@ -113,6 +116,9 @@ public final class ConsumerChanges {
         StreamLeader stream = Calls.stream(call, streamName);
         if (!ConsumerRules.counts(asked)) {
             SourcingConsumers.checkIdentity(call, stream);
+            if (ConsumerRules.feedsFailover(asked) && !stream.group().supports(ClusterFeature.FAILOVER)) {
+                throw FailoverService.notUpgraded();
+            }
             asked = SourcingConsumers.adapt(
                     asked,
                     stream.machine(),
@@ -179,6 +185,10 @@ public final class ConsumerChanges {
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
         ConsumerState existing = stream.machine().consumer(name);
+        if (ConsumerCopy.waits(stream.machine().config(), existing)) {
+            throw JsError.CONSUMER_CREATE.raise(
+                    "this consumer is a copy for failover: change it on the mirror's origin");
+        }
         ConsumerConfig stored = existing == null ? null : existing.config();
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(merged), parent, request.pedantic());
@@ -239,12 +249,10 @@ public final class ConsumerChanges {
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
-        byte[] body = new ByteWriter(512)
-                .text(id)
-                .text(action.wire())
-                .varint(limit)
-                .block(JetStreamJson.write(config))
-                .toBytes();
+        ByteWriter record =
+                new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
+        boolean promoted = Failover.isPromoted(stream.machine().config());
+        byte[] body = (promoted ? record.text(call.askedName(stream.name())) : record).toBytes();
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;

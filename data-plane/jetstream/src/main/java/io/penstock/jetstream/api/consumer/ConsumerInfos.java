@@ -98,7 +98,9 @@ final class ConsumerInfos {
         }
         ConsumerLeader consumer = counter.apply(name, allowance);
         if (consumer != null) {
-            infos.add(JetStreamJson.tree(ConsumerViews.consumer(stream, consumer, versions)));
+            ObjectNode info = JetStreamJson.tree(ConsumerViews.consumer(stream, consumer, versions));
+            info.put("stream_name", call.askedName(stream.name()));
+            infos.add(stream.ledConsumers().isStandby(name) ? info.put("standby", true) : info);
             allowance.spend(INFO_UNITS);
         }
         return consumer != null;

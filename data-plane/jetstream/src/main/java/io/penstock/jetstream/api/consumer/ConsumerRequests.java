@@ -132,12 +132,12 @@ public final class ConsumerRequests {
         }
         StreamLeader owner = call.account().stream(stream);
         ConsumerConfig config = owner == null ? null : owner.ledConsumers().config(name);
-        if (config == null) {
+        if (config == null || owner.ledConsumers().isStandby(name)) {
             refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");
         } else {
-            owner.ledConsumers().pull(name, call.reply(), call.body());
+            owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), call.body());
         }
     }
 

@@ -8,9 +8,11 @@ import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.Selection;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.NotCachedException;
 import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
@@ -30,6 +32,10 @@ final class LetterScan {
     private final LetterRequest.Read read;
     private final Consumer<LetterReply> reply;
     private final SubjectFilter filter;
+
+    /** Dead letters from before a failover have a former name of the consumer's stream. */
+    private final List<String> streamNames;
+
     private final long last;
     private final ArchiveFetch archive;
     private final Iterator<Long> named;
@@ -57,6 +63,8 @@ final class LetterScan {
         this.archive = ArchiveFetch.withDeadline(
                 stream.group().loopContext(), stream.account().name());
         this.upTo = read.after();
+        StreamConfig promoted = stream.account().remote().formerNames().holder(read.stream());
+        this.streamNames = promoted == null ? List.of(read.stream()) : Failover.names(promoted);
     }
 
     void run() {
@@ -135,7 +143,7 @@ final class LetterScan {
     private void take(StoredMessage message) {
         scanned++;
         RedrivenMessage original =
-                message == null ? null : LetterHeaders.original(message, stream.name(), read.stream(), read.consumer());
+                message == null ? null : LetterHeaders.original(message, stream.name(), streamNames, read.consumer());
         loadedBytes += message == null ? 0 : message.headers().length + message.payload().length;
         if (original != null && read.subjects().matches(original.subject())) {
             bytes += original.payload().length;

@@ -6,9 +6,11 @@ import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.Selection;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -63,6 +65,7 @@ public final class LetterService {
                     }
                 }
                 case LetterRequest.Routes routes -> reply.accept(routes(stream, routes));
+                case LetterRequest.ForFailover request -> FailoverService.answer(stream, request.body(), reply);
                 case null -> reply.accept(LetterReply.refused("stream " + name + " is led by an earlier release"));
             }
         }
@@ -87,7 +90,10 @@ public final class LetterService {
         }
         String storedAs = SubjectPaths.storedAs(config, subject);
         if (config.retention() == RetentionPolicy.INTEREST
-                && !stream.machine().consumerTable().byFilter().anyMatching(storedAs, _ -> true)) {
+                && !stream.machine()
+                        .consumerTable()
+                        .byFilter()
+                        .anyMatching(storedAs, consumer -> !ConsumerRules.feedsFailover(consumer.config()))) {
             reply.accept(LetterReply.refused(
                     "stream " + stream.name() + " has interest retention and no consumer for " + store.subject()));
             return;

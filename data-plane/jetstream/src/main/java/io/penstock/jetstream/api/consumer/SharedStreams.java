@@ -46,7 +46,7 @@ public final class SharedStreams {
                 || call.origin().account().equals(call.account().name())) {
             throw JsError.CONSUMER_CREATE.raise("a share is used through its import");
         }
-        if (tokens.length <= VERB + 1 || !tokens[VERB + 1].equals(tokens[STREAM])) {
+        if (tokens.length <= VERB + 1 || !tokens[VERB + 1].equals(Subjects.fromUtf8(call.askedName(stream.name())))) {
             throw JsError.STREAM_NOT_FOUND.raise();
         }
         switch (tokens[VERB]) {
@@ -83,10 +83,11 @@ public final class SharedStreams {
         String name =
                 freeName(stream, tokens[SHARE], call.account().host().random().nextInt(PLACES));
         String subject = "$JS.API.CONSUMER.CREATE." + tokens[STREAM] + "." + name;
-        byte[] body = JetStreamJson.write(
-                new Requests.ConsumerCreate(stream.name(), readOnly(asked), ConsumerAction.CREATE, false));
+        byte[] body = JetStreamJson.write(new Requests.ConsumerCreate(
+                call.askedName(stream.name()), readOnly(asked), ConsumerAction.CREATE, false));
         changes.create(
-                new ApiCall(call.account(), subject, call.reply(), call.headers(), body, call.origin(), call.heard()),
+                new ApiCall(call.account(), subject, call.reply(), call.headers(), body, call.origin(), call.heard())
+                        .redirected(subject, call.formerName()),
                 subject.split("\\."));
     }
 

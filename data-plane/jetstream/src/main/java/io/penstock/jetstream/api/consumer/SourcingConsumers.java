@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -41,7 +42,7 @@ public final class SourcingConsumers {
     static ConsumerConfig adapt(ConsumerConfig asked, StreamMachine stream, Supplier<String> suffix) {
         ConsumerConfig config = asked;
         if (asked.direct() && asked.sourcing() && !asked.name().isEmpty()) {
-            config = stream.config().retention() == RetentionPolicy.LIMITS
+            config = stream.config().retention() == RetentionPolicy.LIMITS || ConsumerRules.feedsFailover(asked)
                     ? withinLimits(asked, stream.config())
                             .name(asked.name() + "-" + suffix.get())
                             .build()

@@ -12,8 +12,8 @@ import java.util.List;
 
 /** Reads the bodies of requests that the metadata's leader answers. */
 public final class RequestBodies {
-    /** A stream as it was asked for. */
-    public record StreamRequest(StreamConfig config, boolean pedantic) {}
+    /** A stream as it was asked for. If the request used a former name, the configuration has the stream's own. */
+    public record StreamRequest(StreamConfig config, boolean pedantic, boolean byFormerName) {}
 
     /** A page of streams. */
     public record Paged(
@@ -53,27 +53,40 @@ public final class RequestBodies {
 
     /** A stream's configuration, which must carry the name of the subject. */
     public static StreamRequest stream(ApiCall call, String name, boolean strict) throws InvalidJsonException {
-        return named(read(call, strict), name);
+        return named(call, read(call, strict), name);
     }
 
     /** The same for an update, which reports an invalid name before a mismatch. */
     public static StreamRequest update(ApiCall call, String name, boolean strict) throws InvalidJsonException {
         StreamRequest request = read(call, strict);
         StreamConfigRules.checkName(request.config().name());
-        return named(request, name);
+        return named(call, request, name);
     }
 
     private static StreamRequest read(ApiCall call, boolean strict) throws InvalidJsonException {
         return new StreamRequest(
                 JetStreamJson.read(call.body(), StreamConfig.class, strict),
-                JetStreamJson.read(call.body(), Pedantic.class, false).pedantic());
+                JetStreamJson.read(call.body(), Pedantic.class, false).pedantic(),
+                false);
     }
 
-    private static StreamRequest named(StreamRequest request, String name) {
-        if (!request.config().name().equals(name)) {
+    private static StreamRequest named(ApiCall call, StreamRequest request, String name) {
+        if (!request.config().name().equals(call.askedName(name))) {
             throw JsError.STREAM_MISMATCH.raise();
         }
-        return request;
+        return call.formerName().isEmpty()
+                ? request
+                : new StreamRequest(request.config().toBuilder().name(name).build(), request.pedantic(), true);
+    }
+
+    /** The name in the body of a create or an update; {@code otherwise} for any other body. */
+    public static String streamName(byte[] body, String otherwise) {
+        try {
+            String name = JetStreamJson.read(body, StreamConfig.class, false).name();
+            return name.isEmpty() ? otherwise : name;
+        } catch (InvalidJsonException e) {
+            return otherwise;
+        }
     }
 
     /** A body that may be left out. */

@@ -24,7 +24,15 @@ public final class Responder {
     private Responder() {}
 
     public static void ok(ApiCall call, String type, ObjectNode fields) {
-        send(call, null, answer(type, null, fields));
+        send(call, null, answer(type, null, type.startsWith("stream_") ? asAsked(call, fields) : fields));
+    }
+
+    /** Shows a stream under the former name that the client used. Clients derive subjects and bucket names from it. */
+    public static ObjectNode asAsked(ApiCall call, ObjectNode info) {
+        if (!call.formerName().isEmpty() && info.has("created") && info.get("config") instanceof ObjectNode config) {
+            config.put("name", call.formerName());
+        }
+        return info;
     }
 
     /** A successful answer with a header block. */

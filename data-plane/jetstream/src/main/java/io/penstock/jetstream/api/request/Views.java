@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.failover.FailoverMirror;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
@@ -106,6 +109,16 @@ public final class Views {
                 .map(each ->
                         new StreamAlternate(each, info.domain(), group.options().clusterName()))
                 .toList());
+    }
+
+    /** Adds to a stream's info how it relates to the streams of other regions. */
+    public static ObjectNode addRegions(AccountContext account, StreamMachine machine, ObjectNode info) {
+        StreamLeader leader = StreamLeader.of(machine);
+        FailoverMirror mirror = leader == null ? null : leader.feature(FailoverMirror.class);
+        if (mirror != null && Failover.isMirror(machine.config())) {
+            mirror.describe(info.putObject("failover"));
+        }
+        return account.remote().standing(machine.config()).addTo(info);
     }
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */

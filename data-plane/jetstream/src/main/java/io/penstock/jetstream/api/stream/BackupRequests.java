@@ -105,7 +105,7 @@ public final class BackupRequests {
             throw JsError.STREAM_MISMATCH.raise();
         }
         GroupHosts hosts = call.account().host().hosts();
-        RestoreTarget target = hosts.catalog().restore(call, AccountPolicy.create(call.account(), null, given));
+        RestoreTarget target = hosts.catalog().restore(call, AccountPolicy.restore(call, given));
         HostedGroup solo = hosts.groups().solo().choose(call.account().name(), name);
         restores.begin(
                 new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),

@@ -155,7 +155,7 @@ final class StreamDetails implements SlicedRequest.Work {
         Map<String, Long> someSubjects = subjects.isEmpty() ? null : Map.of();
         List<Long> someDeleted = deleted.isEmpty() ? null : List.of(0L);
         fields.setAll(JetStreamJson.tree(Views.info(group, stream, someSubjects, someDeleted)));
-        return call.account().context().remote().standing(stream.config()).addTo(fields);
+        return Responder.asAsked(call, Views.addRegions(call.account().context(), stream, fields));
     }
 
     private byte[] encode(ObjectNode fields) {

@@ -38,8 +38,6 @@ public final class StreamRequests {
         ObjectNode fields = Pages.page(0, 0, 0);
         fields.setAll(JetStreamJson.tree(Views.info(group, stream, null, null)));
         Responder.ok(
-                call,
-                "stream_info_response",
-                call.account().context().remote().standing(stream.config()).addTo(fields));
+                call, "stream_info_response", Views.addRegions(call.account().context(), stream, fields));
     }
 }

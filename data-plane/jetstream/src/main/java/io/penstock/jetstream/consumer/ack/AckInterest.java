@@ -8,8 +8,11 @@ import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,41 +28,41 @@ public final class AckInterest {
         /** Whether there is such a consumer and it takes acknowledgements. */
         boolean takes(String consumer);
 
-        /** @param leafLinked whether the ack may be meant for another domain */
+        /** @param leafLinked whether the ack may be meant for another domain, or for a stream that had this name */
         void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked);
     }
 
     private final ConsumerContext context;
     private final Receiver receiver;
     private final Interest interest;
-    private final String stream;
-    private boolean subscribed;
+    private List<String> subscribed = List.of();
 
     public AckInterest(ConsumerContext context, Receiver receiver) {
         this.context = context;
         this.receiver = receiver;
         this.interest = new Interest(context.account());
-        this.stream = Subjects.fromUtf8(context.streamName());
     }
 
     public void subscribe(boolean wanted) {
-        if (wanted == subscribed) {
+        List<String> names = wanted ? Failover.names(context.machine().config()) : List.of();
+        if (names.equals(subscribed)) {
             return;
         }
-        subscribed = wanted;
+        subscribed = names;
         Map<String, InternalHandler> patterns = new TreeMap<>();
-        if (wanted) {
-            patterns.put(PREFIX + stream + ".*.*.*.*.*.>", message -> receive(message, false));
-        }
-        if (wanted && !context.group().clustered()) {
-            // The form with a domain and an account hash.
-            patterns.put(PREFIX + "*.*." + stream + ".*.*.*.*.*.>", message -> receive(message, true));
+        for (String name : names) {
+            String stream = Subjects.fromUtf8(name);
+            patterns.put(PREFIX + stream + ".*.*.*.*.*.>", message -> receive(message, stream, false));
+            if (!context.group().clustered()) {
+                // The form with a domain and an account hash.
+                patterns.put(PREFIX + "*.*." + stream + ".*.*.*.*.*.>", message -> receive(message, stream, true));
+            }
         }
         interest.only(patterns);
     }
 
     /** On the publisher's event loop. */
-    private void receive(InboundMessage message, boolean longForm) {
+    private void receive(InboundMessage message, String stream, boolean longForm) {
         String subject = message.subject();
         AckSubject ack = AckSubject.parse(subject);
         if (ack != null && (ack.longForm() != longForm || !ack.stream().equals(stream))) {
@@ -75,11 +78,16 @@ public final class AckInterest {
         context.loop().execute(() -> {
             String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
             boolean shared = context.account().remote().hasSharedName(context.streamName());
+            // After a failover, one name and sequence can mean different messages in two streams.
+            StreamConfig config = context.machine().config();
+            boolean mayBeForeign = leafLinked
+                    || Failover.isPromoted(config)
+                    || context.account().remote().formerNames().isTaken(config);
             if (receiver.takes(consumer)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
-                    receiver.acknowledge(consumer, ack, reply, body, leafLinked);
+                    receiver.acknowledge(consumer, ack, reply, body, mayBeForeign);
                 }
-            } else if (!shared && !leafLinked) {
+            } else if (!shared && !mayBeForeign) {
                 noResponders(subject, reply);
             }
         });

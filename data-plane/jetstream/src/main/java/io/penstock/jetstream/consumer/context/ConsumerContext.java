@@ -5,7 +5,10 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerOrigin;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
@@ -16,9 +19,14 @@ import java.util.function.BooleanSupplier;
  * What the consumers of one stream work with on its leader.
  *
  * @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged
+ * @param handingOver whether a failover mirror is being promoted, so that only mirrors and sources get messages
  */
 public record ConsumerContext(
-        ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+        ConsumerGroup shared,
+        AccountContext account,
+        StreamMachine machine,
+        BooleanSupplier held,
+        BooleanSupplier handingOver) {
     public GroupContext group() {
         return shared.context();
     }
@@ -37,6 +45,14 @@ public record ConsumerContext(
 
     public String streamName() {
         return machine.config().name();
+    }
+
+    /** The name by which a consumer's application knows the stream. */
+    public String streamName(ConsumerState consumer) {
+        ConsumerOrigin origin = consumer.origin();
+        return origin != null && Failover.formerNames(machine.config()).contains(origin.streamName())
+                ? origin.streamName()
+                : streamName();
     }
 
     /** Charges the account for heap that only the leader holds; a negative amount gives it back. */

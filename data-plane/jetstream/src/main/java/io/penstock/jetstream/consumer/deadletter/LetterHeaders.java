@@ -74,11 +74,14 @@ public final class LetterHeaders {
      *
      * @return null when it is no dead letter of this consumer
      */
-    public static RedrivenMessage original(StoredMessage letter, String storedIn, String stream, String consumer) {
+    public static RedrivenMessage original(
+            StoredMessage letter, String storedIn, List<String> streamNames, String consumer) {
         byte[] headers = letter.headers();
         String subject = Headers.value(headers, SUBJECT);
         long sequence = number(headers, SEQUENCE);
-        if (!Subjects.fromUtf8(stream).equals(Headers.value(headers, STREAM))
+        String stream = Headers.value(headers, STREAM);
+        if (stream == null
+                || !streamNames.contains(Subjects.toUtf8(stream))
                 || !Subjects.fromUtf8(consumer).equals(Headers.value(headers, CONSUMER))
                 || subject == null
                 || !Subjects.isValidLiteral(subject)

@@ -80,6 +80,14 @@ public sealed interface LetterRequest {
         }
     }
 
+    /** A request to the origin of a failover mirror, or to the mirror. The package {@code failover} reads its body. */
+    record ForFailover(byte[] body) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            out.u8('F').block(body);
+        }
+    }
+
     /** Null for a request of a later release. */
     static LetterRequest read(ByteReader in) {
         return switch (in.u8()) {
@@ -95,6 +103,7 @@ public sealed interface LetterRequest {
                         (int) in.varint(),
                         in.bool());
             case 'D' -> new Delete(Selection.read(in));
+            case 'F' -> new ForFailover(in.block());
             case 'O' -> new Routes(in.latin(), in.text());
             default -> null;
         };

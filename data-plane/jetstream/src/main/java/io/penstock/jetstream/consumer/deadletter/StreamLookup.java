@@ -34,7 +34,9 @@ public record StreamLookup(GroupContext group, AccountContext account) {
     }
 
     public boolean exists(String name) {
-        return existsHere(name) || account.remote().config(name) != null;
+        return existsHere(name)
+                || account.remote().config(name) != null
+                || account.remote().formerNames().holder(name) != null;
     }
 
     private boolean existsHere(String name) {

@@ -37,6 +37,7 @@ public final class Delivery {
     private final ProgressWriter progress;
     private final AckProcessor acks;
     private final Runnable wake;
+    private final String streamToken;
     private final String subjectNames;
     private final MessageCursor cursor;
     private final PendingCount undelivered;
@@ -59,7 +60,8 @@ public final class Delivery {
         this.progress = progress;
         this.acks = acks;
         this.wake = wake;
-        this.subjectNames = Subjects.fromUtf8(context.streamName()) + "." + Subjects.fromUtf8(live().name());
+        this.streamToken = Subjects.fromUtf8(context.streamName(live()));
+        this.subjectNames = streamToken + "." + Subjects.fromUtf8(live().name());
         this.cursor = new MessageCursor(context, progress, wake);
         this.undelivered = new PendingCount(context.store());
         this.outlet = new Outlet(context.account(), progress, wake);
@@ -302,17 +304,19 @@ public final class Delivery {
             return true;
         }
         long backlog = pending + 1;
-        for (PullWaiter waiter = pulls.next(size, backlog, now);
+        long unnamed = size - subjectNames.length();
+        for (PullWaiter waiter = pulls.next(unnamed, backlog, now);
                 waiter != null;
-                waiter = pulls.next(size, backlog, now)) {
+                waiter = pulls.next(unnamed, backlog, now)) {
+            Outgoing named = out.renamed(subjectNames, waiter.names());
             Outcome outcome =
-                    outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()), deliveries);
+                    outlet.deliver(waiter.reply(), named.pinned(pulls.pin().id()), deliveries);
             if (outcome == Outcome.WITHHELD) {
                 return withheld(message, again, now);
             }
             if (outcome == Outcome.RECEIVED) {
                 delivered(message, again, now);
-                pulls.sent(waiter, size, now);
+                pulls.sent(waiter, named.size(), now);
                 return true;
             }
             pulls.gone();
@@ -351,7 +355,7 @@ public final class Delivery {
     // --- receivers ------------------------------------------------------------------------------------------------
 
     /** Takes a pull request in. An account that is out of memory may have one waiting for each consumer. */
-    public void pull(String reply, byte[] body) {
+    public void pull(String stream, String reply, byte[] body) {
         if (pulls == null) {
             context.status(reply, "409 Consumer is push based", "");
             return;
@@ -363,7 +367,9 @@ public final class Delivery {
             refusal = pendingRefusal();
         }
         if (refusal == null) {
-            pulls.request(reply, body);
+            String names =
+                    stream.equals(streamToken) ? subjectNames : stream + subjectNames.substring(streamToken.length());
+            pulls.request(names, reply, body);
         } else {
             pulls.dropDead(context.loop().steady());
             context.refusePull(reply, refusal);
@@ -380,7 +386,7 @@ public final class Delivery {
     public void withdrawPulls(List<WithdrawnPull> into) {
         // Messages in the outlet count as sent, and may yet be given up.
         if (pulls != null && outlet.memoryBytes() == 0) {
-            pulls.withdraw("$JS.API.CONSUMER.MSG.NEXT." + subjectNames, into);
+            pulls.withdraw(into);
         }
     }
 

@@ -44,6 +44,17 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
                         + consumer.highestDelivered() + "\r\n" + moreLines);
     }
 
+    /** The same message with other names in its ack subject. A worker may only be allowed to ack under the name that it pulls by. */
+    Outgoing renamed(String names, String wanted) {
+        return names.equals(wanted)
+                ? this
+                : new Outgoing(
+                        subject,
+                        "$JS.ACK." + wanted + reply.substring("$JS.ACK.".length() + names.length()),
+                        headers,
+                        payload);
+    }
+
     /** The same message for a pinned client; {@code id} is empty when there is none. */
     Outgoing pinned(String id) {
         return id.isEmpty()

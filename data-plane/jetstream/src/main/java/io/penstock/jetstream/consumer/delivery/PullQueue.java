@@ -59,7 +59,7 @@ final class PullQueue {
     // --- requests -------------------------------------------------------------------------------------------------
 
     /** Takes a request in. */
-    void request(String reply, byte[] body) {
+    void request(String names, String reply, byte[] body) {
         PullRequest request;
         try {
             request = PullBody.parse(body);
@@ -92,7 +92,7 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        PullWaiter waiter = new PullWaiter(reply, request, priority(request), expires, now);
+        PullWaiter waiter = new PullWaiter(names, reply, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
         longestReply = Math.max(
@@ -340,13 +340,13 @@ final class PullQueue {
     }
 
     /** Removes the requests that can be sent again on this subject. */
-    void withdraw(String subject, List<WithdrawnPull> into) {
+    void withdraw(List<WithdrawnPull> into) {
         waiting.removeIf(waiter -> {
             if (!canResend(waiter)) {
                 return false;
             }
             lastActive = loop.steady();
-            return into.add(new WithdrawnPull(account, subject, waiter));
+            return into.add(new WithdrawnPull(account, "$JS.API.CONSUMER.MSG.NEXT." + waiter.names(), waiter));
         });
     }
 

@@ -8,6 +8,7 @@ final class PullWaiter {
     /** No request keeps the loop busy with heartbeats more frequent than this. */
     private static final long SHORTEST_HEARTBEAT = 1_000_000L;
 
+    private final String names;
     private final String reply;
     private final long expires;
     private final boolean noWait;
@@ -29,7 +30,8 @@ final class PullWaiter {
      * @param expires by the steady clock, 0 for never
      * @param priority the lower, the sooner it is served
      */
-    PullWaiter(String reply, PullRequest request, int priority, long expires, long now) {
+    PullWaiter(String names, String reply, PullRequest request, int priority, long expires, long now) {
+        this.names = names;
         this.reply = reply;
         this.left = request.batch();
         this.bytesLeft = request.maxBytes();
@@ -44,6 +46,11 @@ final class PullWaiter {
         long heartbeat = request.idleHeartbeat();
         this.heartbeat = heartbeat <= 0 ? 0 : Math.clamp(heartbeat, SHORTEST_HEARTBEAT, GoTime.LONGEST_WAIT);
         this.nextHeartbeat = this.heartbeat == 0 ? Long.MAX_VALUE : now + this.heartbeat;
+    }
+
+    /** The stream and the consumer as the request named them, as tokens of a subject. */
+    String names() {
+        return names;
     }
 
     String reply() {
@@ -100,8 +107,9 @@ final class PullWaiter {
         nextHeartbeat = heartbeat == 0 ? Long.MAX_VALUE : now + heartbeat;
     }
 
+    /** @param size of the message without the {@link #names} in its ack subject */
     boolean fits(long size) {
-        return !limitsBytes || size <= bytesLeft;
+        return !limitsBytes || size + names.length() <= bytesLeft;
     }
 
     /** Notes that a message of this size went out. */

@@ -19,7 +19,18 @@ import java.util.function.Predicate;
 public final class ConsumerRules {
     static final String REQUIRED_LEVEL = "_nats.req.level";
 
+    /** Marks the consumer through which a failover mirror reads its origin. */
+    public static final String FAILOVER_KEY = "_nats.mirror.failover";
+
     private ConsumerRules() {}
+
+    /** Whether a consumer feeds a failover mirror. Retention ignores it, so it neither removes nor keeps messages. */
+    public static boolean feedsFailover(ConsumerConfig consumer) {
+        return consumer.direct()
+                && consumer.sourcing()
+                && consumer.ackPolicy() == AckPolicy.NONE
+                && consumer.metadata().containsKey(FAILOVER_KEY);
+    }
 
     /**
      * How many replicas a consumer counts for in limits, as in nats-server: one without a durable name has one, unless it

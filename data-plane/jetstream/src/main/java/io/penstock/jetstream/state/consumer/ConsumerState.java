@@ -14,6 +14,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * How far a consumer has come: what it delivered, what of it is acknowledged. The log keeps one of these per consumer;
@@ -25,6 +26,9 @@ public final class ConsumerState {
 
     /** A bit of the encoded epoch: held messages or dead letters follow the pending set. Earlier releases never set it. */
     private static final long EXTENDED = 1L << 62;
+
+    /** Another such bit: a {@link ConsumerOrigin} comes last. */
+    private static final long HAS_ORIGIN = 1L << 61;
 
     private final int id;
     private final String name;
@@ -46,6 +50,11 @@ public final class ConsumerState {
 
     /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */
     int snapshot;
+
+    /** The {@link ConsumerTable#revision} of its last change. */
+    long revision;
+
+    private ConsumerOrigin origin;
 
     private long startSequence;
     private long deliveredConsumer;
@@ -97,6 +106,7 @@ public final class ConsumerState {
         heldConsumer = other.heldConsumer;
         heldStream = other.heldStream;
         epoch = other.epoch;
+        origin = other.origin;
     }
 
     /** The filters of a configuration as one filter of wire subjects. */
@@ -395,6 +405,19 @@ public final class ConsumerState {
         return pending.held() == 0 ? deliveredStream : highestDelivered;
     }
 
+    /** Null unless it was copied for a failover, or created after one. */
+    public ConsumerOrigin origin() {
+        return origin;
+    }
+
+    public void origin(ConsumerOrigin next) {
+        origin = next;
+    }
+
+    LongStream exhausted() {
+        return InitialSequences.keys(exhausted);
+    }
+
     public int id() {
         return id;
     }
@@ -457,6 +480,7 @@ public final class ConsumerState {
         long ofDeadLetters = deadLetters == null ? 0 : deadLetters.memoryBytes();
         return FIXED_BYTES
                 + configBytes
+                + (origin == null ? 0 : origin.memoryBytes())
                 + progressBytes()
                 + ofDeadLetters
                 + (initial == null ? 0 : initial.sequences().memoryBytes());
@@ -496,6 +520,7 @@ public final class ConsumerState {
 
     /** Goes on where a backup was taken. */
     public void take(ConsumerProgress from) {
+        deadLetters = null;
         pending.clear();
         exhausted = null;
         startAt((from.deliveredConsumer() == 0 ? from.deliveredStream() : from.floorStream()) + 1);
@@ -534,7 +559,8 @@ public final class ConsumerState {
     void encodeProgress(ByteWriter out) {
         boolean extended = pending.held() > 0 || deadLetters != null;
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
-        out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(extended ? epoch | EXTENDED : epoch);
+        out.varint(deliveredAt).varint(ackedAt).varint(redelivered);
+        out.varint(epoch | (extended ? EXTENDED : 0) | (origin == null ? 0 : HAS_ORIGIN));
         out.varint(heldConsumer + 1).varint(heldStream);
         InitialSequences.encode(initial, out);
         out.varint(exhausted == null ? 0 : exhausted.size());
@@ -547,6 +573,9 @@ public final class ConsumerState {
             if (deadLetters != null) {
                 deadLetters.encode(out);
             }
+        }
+        if (origin != null) {
+            origin.write(out);
         }
     }
 
@@ -568,7 +597,7 @@ public final class ConsumerState {
         ackedAt = in.varint();
         redelivered = in.varint();
         long flagged = in.varint();
-        epoch = flagged & ~EXTENDED;
+        epoch = flagged & ~(EXTENDED | HAS_ORIGIN);
         heldConsumer = in.varint() - 1;
         heldStream = in.varint();
         initial = InitialSequences.decode(in);
@@ -576,9 +605,10 @@ public final class ConsumerState {
             addExhausted(in.varint());
         }
         pending.decode(in);
-        if (flagged != epoch) {
+        if ((flagged & EXTENDED) != 0) {
             highestDelivered = in.varint();
             deadLetters = in.bool() ? DeadLetterState.decode(in) : null;
         }
+        origin = (flagged & HAS_ORIGIN) == 0 ? null : ConsumerOrigin.read(in);
     }
 }

@@ -65,6 +65,7 @@ public final class ConsumerTable {
     private final LinkedHashSet<String> stale = new LinkedHashSet<>(2);
     private int nextId = 1;
     private int snapshots;
+    private long revision;
     private int flowControlled;
     private long memoryBytes;
 
@@ -153,6 +154,20 @@ public final class ConsumerTable {
         return flowControlled > 0;
     }
 
+    /** Rises with every change of a consumer. It is not replicated. */
+    public long revision() {
+        return revision;
+    }
+
+    public boolean changedSince(String name, long earlierRevision) {
+        return get(name).revision > earlierRevision;
+    }
+
+    /** All present consumers have a lower id. */
+    public int nextId() {
+        return nextId;
+    }
+
     public boolean allUnfiltered() {
         return count(Kind::filtered) == 0;
     }
@@ -206,6 +221,7 @@ public final class ConsumerTable {
             kinds.computeIfPresent(Kind.of(consumer), (_, count) -> count == 1 ? null : count - 1);
             memoryBytes -= consumer.memoryBytes();
             stale.remove(name);
+            revision++;
             flowControlled -= isFlowControlled(consumer) ? 1 : 0;
         }
         return consumer;
@@ -244,6 +260,7 @@ public final class ConsumerTable {
     // --- digest and checkpoints -----------------------------------------------------------------------------------
 
     private void changed(ConsumerState consumer) {
+        consumer.revision = ++revision;
         if (keepsDigest && stale.add(consumer.name()) && stale.size() > MOST_STALE) {
             refresh(stale.removeFirst());
         }
@@ -294,6 +311,7 @@ public final class ConsumerTable {
     private static ConsumerState fresh(ConsumerState consumer) {
         ConsumerState state = new ConsumerState(consumer.id(), consumer.name(), consumer.created(), consumer.config());
         state.startAt(1);
+        state.origin(consumer.origin());
         return state;
     }
 

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state.source;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 
 /**
  * The last message that was copied from an origin.
@@ -31,5 +33,13 @@ public record SourcePosition(
         }
         String key = fields[0] + " " + fields[2] + " " + fields[3];
         return new SourcePosition(key, fields.length > 5 ? fields[5] : "", Long.parseLong(fields[1]), time, storedAt);
+    }
+
+    public void write(ByteWriter out) {
+        out.text(key).text(identity).varint(sequence).varint(time).varint(storedAt);
+    }
+
+    public static SourcePosition read(ByteReader in) {
+        return new SourcePosition(in.text(), in.text(), in.varint(), in.varint(), in.varint());
     }
 }

@@ -35,6 +35,14 @@ public final class SourcePositions implements OptionalState {
         }
     }
 
+    /** Notes how far a source of a failover mirror's origin has come, unless a later position is known. */
+    public void follow(SourcePosition position) {
+        SourcePosition known = byKey.get(position.key());
+        if (known == null ? byKey.size() <= 2 * MAX_SOURCES : known.storedAt() < position.storedAt()) {
+            put(position);
+        }
+    }
+
     /**
      * Drops the positions that a new configuration has no use for.
      *
@@ -96,18 +104,14 @@ public final class SourcePositions implements OptionalState {
         List<SourcePosition> frozen = all();
         return out -> {
             out.varint(frozen.size());
-            frozen.forEach(p -> out.text(p.key())
-                    .text(p.identity())
-                    .varint(p.sequence())
-                    .varint(p.time())
-                    .varint(p.storedAt()));
+            frozen.forEach(p -> p.write(out));
         };
     }
 
     @Override
     public void decode(ByteReader in) {
         for (long left = in.varint(); left > 0; left--) {
-            put(new SourcePosition(in.text(), in.text(), in.varint(), in.varint(), in.varint()));
+            put(SourcePosition.read(in));
         }
     }
 }

@@ -1,0 +1,96 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.consumer.ConsumerCopy;
+import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StreamState;
+import java.util.List;
+import java.util.Set;
+
+/** The records with which a failover mirror follows its origin. They have no effect once it is promoted. */
+public final class FailoverRecord {
+    /** Watchers and compare-and-set must not meet a revision again that only the lost origin had. */
+    private static final long SKIPPED_REVISIONS = 1_000_000;
+
+    private static final int CONSUMER = 1;
+    private static final int DELETE_CONSUMER = 2;
+    private static final int REMOVE = 3;
+    private static final int POSITIONS = 4;
+
+    private FailoverRecord() {}
+
+    /** @param limit the stream's limit of consumers, 0 for none */
+    public static byte[] consumer(long stream, ConsumerCopy copy, int limit) {
+        return copy.write(begin(stream, CONSUMER)).varint(limit).toBytes();
+    }
+
+    public static byte[] deleteConsumer(long stream, String name) {
+        return begin(stream, DELETE_CONSUMER).text(name).toBytes();
+    }
+
+    /** Removes the messages below a sequence, and the listed ones. */
+    public static byte[] remove(long stream, long below, List<Long> sequences) {
+        ByteWriter out = begin(stream, REMOVE).varint(below);
+        sequences.forEach(out::varint);
+        return out.toBytes();
+    }
+
+    /** The positions of the origin's sources. */
+    public static byte[] positions(long stream, List<SourcePosition> positions) {
+        ByteWriter out = begin(stream, POSITIONS);
+        positions.forEach(position -> position.write(out));
+        return out.toBytes();
+    }
+
+    private static ByteWriter begin(long stream, int operation) {
+        return new ByteWriter(256).u8(RecordType.FAILOVER.code()).varint(stream).u8(operation);
+    }
+
+    static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
+        if (!Failover.isMirror(stream.config())) {
+            return ApplyResult.Status.ABSENT;
+        }
+        stream.messages().touched();
+        switch (in.u8()) {
+            case CONSUMER -> stream.consumerRecords().copy(ConsumerCopy.read(in), now, (int) in.varint());
+            case DELETE_CONSUMER -> {
+                String name = in.text();
+                if (ConsumerCopy.waits(stream.config(), stream.consumer(name))) {
+                    stream.consumerRecords().remove(name);
+                }
+            }
+            case REMOVE -> {
+                long below = in.varint();
+                if (below > stream.store().state().firstSequence()) {
+                    stream.purge(SubjectFilter.ALL, below, 0);
+                }
+                while (in.hasMore()) {
+                    stream.remove(in.varint(), null, false);
+                }
+            }
+            case POSITIONS -> {
+                while (in.hasMore()) {
+                    stream.features().positions().follow(SourcePosition.read(in));
+                }
+            }
+            default -> throw new IllegalStateException("failover record of a newer version");
+        }
+        return ApplyResult.Status.DONE;
+    }
+
+    /** Follows an update of a failover mirror, which may be its promotion. */
+    static void reconfigured(StreamMachine stream) {
+        if (stream.config().mirror() != null) {
+            return;
+        }
+        Set<String> sources = stream.sources().keySet();
+        StreamState state = stream.store().state();
+        stream.features().positions().reconfigured(sources, sources, state.firstSequence());
+        if (Failover.isKeyValue(stream.config())) {
+            stream.store().skip(state.lastSequence() + SKIPPED_REVISIONS, state.lastTimestampNanos());
+        }
+    }
+}

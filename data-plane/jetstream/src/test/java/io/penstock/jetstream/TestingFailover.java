@@ -1,0 +1,70 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingRegions.Client;
+import io.penstock.jetstream.TestingRegions.Region;
+import java.util.List;
+
+/** Three regions. The origin is in the west, and its failover mirror M in the east. */
+abstract class TestingFailover {
+    static final String FAILOVER = "'metadata':{'penstock.failover':'true'}";
+
+    final TestingRegions regions = new TestingRegions("east", "north", "west");
+    final Region eastRegion = regions.get(0);
+    final Region westRegion = regions.get(2);
+    final Client east = eastRegion.a;
+    final Client north = regions.get(1).a;
+    final Client west = westRegion.a;
+
+    static String mirrorOf(String origin) {
+        return "'mirror':{'name':'" + origin + "'}," + FAILOVER;
+    }
+
+    void mirrored(String origin, String more) {
+        west.stream(origin, "'subjects':['s.>'],'allow_direct':true" + more);
+        east.stream("M", mirrorOf(origin));
+        settle();
+    }
+
+    void settle() {
+        regions.run(3 * SECOND);
+    }
+
+    void failOver() {
+        regions.cut(westRegion);
+        east.ok("STREAM.PROMOTE.M", "");
+    }
+
+    static void publish(Client client, int from, int to) {
+        for (int i = from; i <= to; i++) {
+            assertThat(error(client.json("s.a", Integer.toString(i)))).isZero();
+        }
+    }
+
+    List<Message> pull(Client client, String names, int batch) {
+        List<Message> replies =
+                client.send("$JS.API.CONSUMER.MSG.NEXT." + names, "{'batch':" + batch + ",'no_wait':true}");
+        regions.run(SECOND / 10);
+        return replies.stream().filter(message -> message.status().isEmpty()).toList();
+    }
+
+    /** Pulls and acknowledges; returns the payloads. */
+    List<String> work(Client client, String names, int batch) {
+        List<Message> messages = pull(client, names, batch);
+        messages.forEach(message -> ack(client, message));
+        return messages.stream().map(Message::payload).toList();
+    }
+
+    static void ack(Client client, Message message) {
+        assertThat(client.request(message.reply(), "+ACK").status()).isEmpty();
+    }
+
+    List<String> consumers(String stream) {
+        return texts(east.ok("CONSUMER.NAMES." + stream, "").get("consumers"));
+    }
+}
