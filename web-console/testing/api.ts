@@ -11,6 +11,7 @@ import { historyRoutes } from './responses/history';
 import { linksRoutes } from './responses/links';
 import { mqttRoutes } from './responses/mqtt';
 import { peopleRoutes } from './responses/people';
+import { relationsRoutes } from './responses/relations';
 import { schemasRoutes } from './responses/schemas';
 import { CSRF, sessionRoutes } from './responses/session';
 import { sharingRoutes } from './responses/sharing';
@@ -26,6 +27,7 @@ export const ROUTES = new Map(
     billingRoutes,
     bucketsRoutes,
     connectorsRoutes,
+    relationsRoutes,
     consumersRoutes,
     credentialsRoutes,
     historyRoutes,

@@ -12,7 +12,7 @@ test('a poison message fails three times, is found, redriven and acknowledged', 
   });
   const page = await owner.goto('/streams/IMAGES/consumers/~new');
   await page.getByLabel('Name').fill('resize');
-  await page.getByLabel('Deliver at most').fill('3');
+  await page.getByLabel('Maximum deliveries').fill('3');
   await page.getByRole('switch', { name: /Keep dead letters/ }).check();
   await page.getByRole('button', { name: 'Create consumer' }).click();
   await expect(page.getByText('Its dead letters are kept in DEAD_LETTERS.')).toBeVisible();

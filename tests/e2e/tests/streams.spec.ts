@@ -17,7 +17,7 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await expect(page.getByText(/^2 messages.* behind/)).toBeVisible();
 
   await page.getByRole('link', { name: 'Edit' }).click();
-  await page.getByLabel('Unacknowledged at once').fill('50');
+  await page.getByLabel('Maximum pending acks').fill('50');
   await expect(page.getByText('+ max_ack_pending: 50')).toBeVisible();
   await page.getByRole('button', { name: 'Save changes' }).click();
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
@@ -84,7 +84,7 @@ test('a stream that a client named is opened, gives a long payload whole, and as
   expect((await readFile(await (await download).path(), 'utf8')) === long).toBe(true);
 
   await page.getByRole('link', { name: 'Edit' }).click();
-  await page.getByLabel('Messages', { exact: true }).fill('1');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('1');
   await page.getByRole('button', { name: 'Save changes' }).click();
   await expect(page.getByRole('dialog').getByRole('row', { name: /Stored messages removed/ })).toContainText('removed2');
   await confirmByName(page, 'Save and remove data', name);

@@ -45,7 +45,7 @@ it('shows leader, zones and margin on the stream page', async () => {
   const replicas = await screen.findByRole('list', { name: 'Replicas' });
   expect(within(replicas).getByText('eu-a-1').closest('li')?.textContent).toContain('Leader');
   expect(await within(replicas).findByText('c')).toBeTruthy();
-  expect(screen.getByText('One to spare')).toBeTruthy();
+  expect(screen.getByText('3/3 in sync', { selector: '.commit *' })).toBeTruthy();
 });
 
 it('shows an account without streams nothing of the cluster', async () => {

@@ -11,7 +11,15 @@ import { ButtonLink } from '../ui/Button';
 import { noteDone } from '../ui/done-notes';
 import { PageHead } from '../ui/Page';
 import { SecretDialog } from '../ui/SecretDialog';
-import { actOn, CHANGES, type Connector, createConnector, deleteConnector, testConnector } from './api';
+import {
+  actOn,
+  CHANGES,
+  checkWithoutStream,
+  type Connector,
+  createConnector,
+  deleteConnector,
+  testConnector,
+} from './api';
 import { type ConnectorForm, EMPTY_CONNECTOR, formErrors, serverErrors, toConnector } from './connector-form';
 import { ConnectorEditor } from './ConnectorEditor';
 import { TestNote } from './parts';
@@ -31,9 +39,17 @@ export function ConnectorCreatePage() {
   const [saved, setSaved] = useState<Connector | null>(null);
   const open = (connector: string) => void navigate({ to: DETAIL, params: { account, connector } });
 
+  const showRefusal = (error: unknown): never => {
+    form.setErrors(serverErrors(asApiError(error)));
+    throw error;
+  };
   const save = async (): Promise<Connector> => {
     const wanted = { ...toConnector(form.values), paused: true };
+    // A patch cannot correct the topic, so the earlier attempt is replaced. Its ETag shows that nobody has started it.
+    if (saved) await deleteConnector(saved);
+    setSaved(null);
     if (!form.values.stream) {
+      await checkWithoutStream(account, wanted).catch(showRefusal);
       const stream = { name: wanted.stream, subjects: [`${wanted.subject_prefix}.>`] };
       await withKey(stream, (key) =>
         api.POST('/v1/accounts/{account}/streams', {
@@ -45,15 +61,7 @@ export function ConnectorCreatePage() {
       await refresh('streams');
       form.setFieldValue('stream', stream.name);
     }
-    // A patch cannot correct the topic, so the earlier attempt is replaced. Its ETag shows that nobody has started it.
-    if (saved) await deleteConnector(saved);
-    setSaved(null);
-    try {
-      return await withKey(wanted, (key) => createConnector(account, wanted, key));
-    } catch (error) {
-      form.setErrors(serverErrors(asApiError(error)));
-      throw error;
-    }
+    return withKey(wanted, (key) => createConnector(account, wanted, key)).catch(showRefusal);
   };
   const create = useWrite({
     changes: CHANGES,

@@ -45,6 +45,14 @@ export function Progress({ connector }: { connector: Connector }) {
           ) : (
             letters
           ),
+        Consumer: !isInbound(connector.type) && (
+          <Link
+            to="/accounts/$account/streams/$stream/consumers/$consumer"
+            params={{ account, stream, consumer: `connector-${connector.id}` }}
+          >
+            Position and pending messages
+          </Link>
+        ),
         'Last success': status.last_success_at ? <Ago time={status.last_success_at} /> : 'none yet',
         'Last error': status.last_error_at ? (
           <>
@@ -66,13 +74,13 @@ export function Settings({ connector }: { connector: Connector }) {
         Hosts: mono((kafka?.bootstrap_servers ?? rabbitmq?.hosts)?.join(', ') ?? webhook?.origin),
         Topic: mono(kafka?.topic),
         'Record key': mono(kafka?.key),
-        'Largest request': kafka?.max_request_bytes && bytes(kafka.max_request_bytes),
+        'Maximum request size': kafka?.max_request_bytes && bytes(kafka.max_request_bytes),
         'Virtual host': mono(rabbitmq?.vhost),
         Queue: mono(rabbitmq?.queue),
         Exchange: type === 'rabbitmq_out' && mono(remoteName(connector)),
         'Routing key': type === 'rabbitmq_out' && (mono(rabbitmq?.routing_key) || 'the message’s subject'),
         'Repeated message ids': type === 'rabbitmq_in' && (rabbitmq?.deduplicate ? 'dropped' : 'stored'),
-        'Requests at a time': webhook?.concurrency,
+        'Concurrent requests': webhook?.concurrency,
         'Content type': mono(webhook?.content_type),
         'User name': mono(kafka?.username ?? rabbitmq?.username),
         'SASL mechanism': kafka?.sasl_mechanism,

@@ -24,6 +24,7 @@ import {
   useChangeDenied,
   useConnector,
 } from './api';
+import { ConnectorCharts } from './ConnectorCharts';
 import { Progress, Settings } from './ConnectorFacts';
 import { ConnectorState, TestNote } from './parts';
 import { CAUSES, STATES, TYPES } from './words';
@@ -117,12 +118,25 @@ function Detail({ connector }: { connector: Connector }) {
           <span className="break">{status.reason}</span>
         </Note>
       ) : null}
-      <Section title="Progress" first>
-        <Progress connector={connector} />
+      <Section
+        title="Throughput and lag"
+        first
+        end={
+          <Link to="/accounts/$account/map" params={{ account }} search={{ focus: stream }}>
+            Show on the map
+          </Link>
+        }
+      >
+        <ConnectorCharts connector={connector} />
       </Section>
-      <Section title="Settings">
-        <Settings connector={connector} />
-      </Section>
+      <div className="columns">
+        <Section title="Settings">
+          <Settings connector={connector} />
+        </Section>
+        <Section title="Progress">
+          <Progress connector={connector} />
+        </Section>
+      </div>
       {dialog ? <Confirm connector={connector} action={dialog} onClose={() => setDialog(null)} /> : null}
       {skipping ? <ConfirmSkip connector={connector} blocked={skipping} onClose={() => setSkipping(null)} /> : null}
     </>

@@ -73,7 +73,7 @@ function KafkaFields(props: FieldsProps) {
             {...textProps(form, 'guarantee')}
           />
           <SizeField
-            label="Largest request"
+            label="Maximum request size"
             optional
             unit="B"
             placeholder="9 MiB, or 1 MB for Azure Event Hubs"
@@ -189,7 +189,7 @@ function WebhookFields(props: FieldsProps) {
         help="For messages without a Content-Type header. Many receivers need application/json."
       />
       <SelectField
-        label="Requests at a time"
+        label="Concurrent requests"
         help="Only 1 keeps the order of messages."
         options={Array.from({ length: MAX_CONCURRENCY }, (_, at) => option(String(at + 1)))}
         {...textProps(form, 'concurrency')}

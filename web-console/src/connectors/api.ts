@@ -1,4 +1,5 @@
 import { api, body } from '../api/client';
+import { asApiError } from '../api/error';
 import { useList } from '../api/resources';
 import type { components } from '../api/schema';
 import { usePages } from '../api/use-pages';
@@ -42,6 +43,15 @@ export async function createConnector(account: string, connector: ConnectorCreat
   return body(
     await api.POST(ALL, { params: { path: { account }, header: { 'Idempotency-Key': key } }, body: connector }),
   );
+}
+
+/** Throws if the connector would be refused for anything but its missing stream, which the server checks last. */
+export async function checkWithoutStream(account: string, connector: ConnectorCreate): Promise<void> {
+  try {
+    await api.POST(ALL, { params: { path: { account }, query: { dry_run: true } }, body: connector });
+  } catch (error) {
+    if (!asApiError(error).fieldReasons.stream) throw error;
+  }
 }
 
 export async function changeConnector(connector: Connector, patch: ConnectorPatch): Promise<void> {

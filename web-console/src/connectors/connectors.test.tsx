@@ -4,6 +4,9 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { addConnectors, CONNECTOR } from '../../testing/responses/connectors';
 import { emptyState, IDS } from '../../testing/seed';
+import { found } from '../../testing/call';
+import type { MetricHistory } from '../history/api';
+import { whyBehind } from './why-behind';
 
 const PATH = `/accounts/${IDS.account}/connectors`;
 
@@ -86,4 +89,51 @@ it('marks the field that the server refuses, and overwrites no other edit', asyn
   await screen.findByText('version_mismatch');
   await user.click(await screen.findByText('Start again from theirs'));
   await screen.findByDisplayValue('theirs');
+});
+
+it('creates no stream for a connector that the plan refuses', async () => {
+  const { api, state, user } = renderApp(`${PATH}/~new`);
+  api.faults.push({ method: 'POST', path: /connectors$/, status: 409, code: 'state_conflict', detail: 'No room.' });
+  await fill({
+    Name: 'in',
+    'Bootstrap servers': 'k:9092',
+    Topic: 't',
+    'Name of the new stream': 'IN',
+    'Subject prefix': 'in',
+  });
+  await user.click(screen.getByText('Test and start'));
+  await screen.findByText(/No room/);
+  expect(state.streams.has('IN')).toBe(false);
+});
+
+it('is named on the page of its consumer, which offers no worker', async () => {
+  const state = freightState();
+  const name = `connector-${CONNECTOR.id}`;
+  const consumers = found(state.streams.get('ORDERS')).consumers;
+  consumers.set(name, { ...found([...consumers.values()][0]), name });
+  state.connectors.push({ ...CONNECTOR, type: 'kafka_out', status: { ...CONNECTOR.status, state: 'paused' } });
+  renderApp(`/accounts/${IDS.account}/streams/ORDERS/consumers/${name}`, state);
+  await screen.findByText(/belongs to the connector orders-from-kafka, which is paused/);
+  expect(screen.getByText('Open connector').getAttribute('href')).toBe(`${PATH}/${CONNECTOR.id}`);
+  expect(screen.queryAllByText(/a worker|Terraform|^Edit$|^Pause$/)).toEqual([]);
+});
+
+it('is named when its stream is to be deleted', async () => {
+  const { user } = renderApp(`/accounts/${IDS.account}/streams/ORDERS`, addConnectors(freightState()));
+  await user.click(await screen.findByLabelText(/purge, delete/));
+  await user.click(await screen.findByText('Delete stream'));
+  expect((await screen.findByLabelText('These depend on it')).textContent).toMatch(/orders-from-kafka.*orders-to-erp/);
+});
+
+it.each([
+  [[0, 600, 1200], 'It is 1,200 messages behind: about 30/s arrive, and it copies 20/s.'],
+  [[2400, 1800, 1200], 'It is 1,200 messages behind and catching up, which takes about 2 min more.'],
+  [[10, 30, 50], null],
+])('explains the lags %j', (lags, words) => {
+  const metrics: MetricHistory['metrics'] = {
+    lag_messages: { mean: lags, peak: [] },
+    acks: { mean: [20, null], peak: [] },
+  };
+  const connector = { ...CONNECTOR, status: { ...CONNECTOR.status, lag: lags.at(-1) ?? 0 } };
+  expect(whyBehind(connector, { step_seconds: 60, metrics } as MetricHistory)).toBe(words);
 });

@@ -12,14 +12,17 @@ export function AnswersSection({ consumer }: { consumer: Consumer }) {
   const { status, account_id: account, stream_name: stream } = consumer;
   if (!status) {
     return (
-      <Section title="Answers">
+      <Section title="Acknowledgements">
         <StateMark state="stale">The broker gave no counts.</StateMark>
       </Section>
     );
   }
   const { p50, p99, max, count: measured } = status.ack_latency;
   return (
-    <Section title="Answers" aside={status.counted_since ? `since ${dateTime(status.counted_since, zone)}` : null}>
+    <Section
+      title="Acknowledgements"
+      aside={status.counted_since ? `since ${dateTime(status.counted_since, zone)}` : null}
+    >
       <dl className="pairs">
         <dt>Acks</dt>
         <dd>{count(status.acks)}</dd>

@@ -125,8 +125,8 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
                 value={values.replay}
                 onChange={(value) => form.setFieldValue('replay', value)}
                 options={[
-                  { value: 'instant', label: 'As fast as taken' },
-                  { value: 'original', label: 'As they came in' },
+                  { value: 'instant', label: 'Instant' },
+                  { value: 'original', label: 'Original timing' },
                 ]}
               />
             )}

@@ -36,10 +36,10 @@ export function Acknowledgement({ form, editing }: Props) {
         {values.ack === 'none' ? null : (
           <>
             <div className="pair">
-              <DurationField label="Wait for the ack" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} {...unitProps(form, 'ackWaitUnit')} />
-              <CountField label="Deliver at most" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
-              <CountField label="Unacknowledged at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
-              <DurationsField label="Waits between tries" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
+              <DurationField label="Ack wait" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} {...unitProps(form, 'ackWaitUnit')} />
+              <CountField label="Maximum deliveries" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
+              <CountField label="Maximum pending acks" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
+              <DurationsField label="Backoff" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
               {values.ack === 'explicit' ? (
                 <DurationField label="Hold messages for" optional placeholder="off" help="A connected worker keeps its message this long. If it disconnects, another gets the message at once." {...textProps(form, 'hold')} {...unitProps(form, 'holdUnit')} />
               ) : null}
@@ -90,7 +90,7 @@ function Priority({ form }: Pick<Props, 'form'>) {
         </Field>
       )}
       {values.priority === 'pinned_client' ? (
-        <DurationField label="Unpin after silence of" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
+        <DurationField label="Priority timeout" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
       ) : null}
     </>
   );
@@ -139,16 +139,16 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
         {values.ack === 'explicit' ? <KeyToken form={form} example={example} /> : null}
         {values.type === 'pull' ? <Priority form={form} /> : null}
         {values.type === 'pull' ? (
-          <More title="Limits of a pull" open={pullSet}>
+          <More title="Pull limits" open={pullSet}>
             <div className="pair">
               {editing ? (
-                <Locked label="Pulls that may wait" value={values.maxWaiting || '512'} why="Fixed when the consumer is made." />
+                <Locked label="Maximum waiting pulls" value={values.maxWaiting || '512'} why="Fixed when the consumer is made." />
               ) : (
-                <CountField label="Pulls that may wait" placeholder="512" {...textProps(form, 'maxWaiting')} />
+                <CountField label="Maximum waiting pulls" placeholder="512" {...textProps(form, 'maxWaiting')} />
               )}
-              <CountField label="Messages a pull" {...textProps(form, 'maxBatch')} />
-              <SizeField label="Bytes a pull" unit="B" {...textProps(form, 'maxBytes')} />
-              <DurationField label="Longest wait of a pull" {...textProps(form, 'maxExpires')} {...unitProps(form, 'maxExpiresUnit')} />
+              <CountField label="Maximum batch" {...textProps(form, 'maxBatch')} />
+              <SizeField label="Maximum bytes per pull" unit="B" {...textProps(form, 'maxBytes')} />
+              <DurationField label="Maximum pull wait" {...textProps(form, 'maxExpires')} {...unitProps(form, 'maxExpiresUnit')} />
             </div>
           </More>
         ) : (
@@ -161,7 +161,7 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
               ) : (
                 <DurationField label="Heartbeat when idle" placeholder="none" {...textProps(form, 'heartbeat')} {...unitProps(form, 'heartbeatUnit')} />
               )}
-              <CountField label="Bits a second at most" {...textProps(form, 'rateLimit')} />
+              <CountField label="Rate limit in bits per second" {...textProps(form, 'rateLimit')} />
             </div>
             <CheckField checked={values.flowControl} onChange={(checked) => form.setFieldValue('flowControl', checked)} text="Flow control" help="The broker waits for slow clients." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
           </>
@@ -180,7 +180,7 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
       <h2>Lifetime</h2>
       <div>
         <DurationField
-          label="Removed when idle for"
+          label="Inactive threshold"
           placeholder="never"
           help={values.inactive ? 'Ephemeral: it ends when no client used it for so long.' : 'Durable: it keeps its place while no client is connected.'}
           {...textProps(form, 'inactive')}

@@ -33,10 +33,11 @@ import { SeqTimeline } from './SeqTimeline';
 import { CopyTerraform } from '../ui/Terraform';
 import { StateMark } from '../ui/StateMark';
 import { SubjectList } from '../ui/SubjectChip';
-import { Loading, Reconnecting } from '../ui/states';
+import { Loading, Note, Reconnecting } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { RedriveNote } from '../dead-letters/RedriveNote';
 import { AnswersSection } from './AnswersSection';
+import { ConnectorNote, useOwner } from './ConnectorNote';
 import { PauseDialog, resume } from './PauseDialog';
 import { PendingSection } from './PendingSection';
 import { PinsSection } from './PinsSection';
@@ -49,24 +50,24 @@ import { removalFigures, removalOf } from '../lib/removal';
 const SETTINGS: [keyof Consumer, string][] = [
   ['deliver_policy', 'Deliver'],
   ['opt_start_seq', 'Start sequence'],
-  ['ack_policy', 'Acknowledgement'],
+  ['ack_policy', 'Ack policy'],
   ['ack_wait', 'Ack wait'],
   ['backoff', 'Backoff'],
   ['hold', 'Hold'],
   ['nak_delay', 'Nak delays'],
-  ['max_deliver', 'Max deliveries'],
-  ['dead_letter_subject', 'Dead letters on'],
-  ['max_ack_pending', 'Max ack pending'],
+  ['max_deliver', 'Maximum deliveries'],
+  ['dead_letter_subject', 'Dead-letter subject'],
+  ['max_ack_pending', 'Maximum pending acks'],
   ['key_token', 'Ordered by token'],
   ['priority_policy', 'Priority'],
   ['priority_groups', 'Priority groups'],
-  ['priority_timeout', 'Unpinned after'],
-  ['max_waiting', 'Max waiting pulls'],
-  ['max_batch', 'Max batch'],
-  ['max_expires', 'Max pull wait'],
+  ['priority_timeout', 'Priority timeout'],
+  ['max_waiting', 'Maximum waiting pulls'],
+  ['max_batch', 'Maximum batch'],
+  ['max_expires', 'Maximum pull wait'],
   ['replay_policy', 'Replay'],
   ['headers_only', 'Headers only'],
-  ['inactive_threshold', 'Removed when idle for'],
+  ['inactive_threshold', 'Inactive threshold'],
   ['deliver_subject', 'Delivers to'],
   ['deliver_group', 'Queue group'],
   ['idle_heartbeat', 'Heartbeat'],
@@ -141,7 +142,8 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const now = useNow(2_000);
   const [dialog, setDialog] = useState<'pause' | 'reset' | 'delete' | null>(null);
   const no = useDenied('consumers:write');
-  const { health } = consumer;
+  const owner = useOwner(consumer);
+  const health = owner ? null : consumer.health;
   const charts = useMemo(() => consumerCharts(consumer), [consumer]);
   const limit = atAckLimit(consumer);
   const key = `${stream.name}/${consumer.name}`;
@@ -171,7 +173,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         tab={consumer.name}
         title={
           <>
-            <span className="mono">{consumer.name}</span>
+            <span className="mono break">{consumer.name}</span>
             {stale ? <StateMark state="stale">Old values</StateMark> : !health || health.state === 'steady' ? null : <StateMark state={health.state}>{health.message}</StateMark>}
           </>
         }
@@ -191,8 +193,8 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
         actions={
-          <>
-            <CopyTerraform kind="consumer" object={consumer} what={`consumer ${consumer.name}`} />
+          consumer.standby ? null : owner && !owner.gone ? consumer.paused && <Button blocked={no} onClick={onResume}>Resume</Button> : <>
+            {owner ? null : <CopyTerraform kind="consumer" object={consumer} what={`consumer ${consumer.name}`} />}
             <GuardedLink needs="consumers:write" to="/accounts/$account/streams/$stream/consumers/$consumer/edit" params={{ account, stream: stream.name, consumer: consumer.name }}>
               <IconPencil size={15} stroke={1.6} aria-hidden="true" />
               Edit
@@ -220,7 +222,15 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         }
       />
       {resuming.call.error ? <ErrorPanel what="The consumer was not resumed" error={resuming.call.error} onRetry={onResume} /> : null}
-      {stale ? null : <StallNote consumer={consumer} />}
+      {consumer.standby ? (
+        <Note tone="held" title="Standby: it delivers nothing here.">
+          Workers use the live stream.
+        </Note>
+      ) : owner ? (
+        <ConnectorNote account={account} owner={owner} />
+      ) : stale ? null : (
+        <StallNote consumer={consumer} />
+      )}
       <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section
         first
@@ -263,7 +273,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                 </tr>
                 {consumer.ack_policy === 'none' ? null : (
                   <tr>
-                    <td className="ink2">Ack floor moves</td>
+                    <td className="ink2">Acknowledged in order</td>
                     <td className="num bold">{acked === null ? <span className="ink3">measuring</span> : rate(acked)}</td>
                     <td className="num ink3">{consumer.ack_floor.last_active ? lastTime(consumer.ack_floor.last_active, now) : 'never'}</td>
                   </tr>
@@ -279,13 +289,13 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                   <td className="num ink3">{consumer.max_ack_pending && consumer.max_ack_pending > 0 ? `of ${count(consumer.max_ack_pending)}` : 'no limit'}</td>
                 </tr>
                 <tr>
-                  <td className="ink2">Redelivered, of those out</td>
+                  <td className="ink2">Redelivered and unacknowledged</td>
                   <td className="num bold">{count(consumer.num_redelivered)}</td>
                   <td />
                 </tr>
                 {consumer.type === 'pull' ? (
                   <tr>
-                    <td className="ink2">Pulls that wait for messages</td>
+                    <td className="ink2">Waiting pulls</td>
                     <td className="num bold">{count(consumer.num_waiting)}</td>
                     <td className="num ink3">{consumer.num_waiting === 0 ? 'no client asks now' : ''}</td>
                   </tr>

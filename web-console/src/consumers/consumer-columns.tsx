@@ -4,7 +4,7 @@ import { count } from '../lib/format';
 import { Ago } from '../ui/Ago';
 import type { Column } from '../ui/DataTable';
 import { SubjectList } from '../ui/SubjectChip';
-import { Figure, LagCell, NameCell, rateText } from '../streams/list-parts';
+import { ConsumerName, Figure, LagCell, NameCell, rateText } from '../streams/list-parts';
 
 function figure(
   id: string,
@@ -41,7 +41,7 @@ export function consumerColumns(account: string, withStream: boolean, stale: boo
               to="/accounts/$account/streams/$stream/consumers/$consumer"
               params={{ account, stream: row.stream_name, consumer: row.name }}
             >
-              {row.name}
+              <ConsumerName account={account} name={row.name} />
             </Link>
           </NameCell>
           {withStream ? (
@@ -65,8 +65,14 @@ export function consumerColumns(account: string, withStream: boolean, stale: boo
         ),
     },
     figure('out_rate', 'Out', 'from-desk', (row) => rateText(row.out_rate)),
-    figure('lag_messages', 'Behind', '', (row) => count(row.lag_messages)),
-    { id: 'lag_seconds', header: 'In time', className: 'num', sortFirst: 'desc', cell: (row) => <LagCell row={row} /> },
+    figure('lag_messages', 'Lag', '', (row) => count(row.lag_messages)),
+    {
+      id: 'lag_seconds',
+      header: 'Time lag',
+      className: 'num',
+      sortFirst: 'desc',
+      cell: (row) => <LagCell row={row} />,
+    },
     figure('num_ack_pending', 'Unacknowledged', 'from-desk', (row) => count(row.num_ack_pending)),
     figure('num_redelivered', 'Redelivered', 'from-desk from-1060', (row) => count(row.num_redelivered)),
     {

@@ -48,7 +48,7 @@ it('resumes a paused consumer', async () => {
 it('saves only the fields that were changed, and locks what the broker fixes', async () => {
   const state = freightState();
   const { router, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
-  const most = await screen.findByLabelText('Unacknowledged at once');
+  const most = await screen.findByLabelText('Maximum pending acks');
   expect(screen.getByLabelText<HTMLInputElement>('A message is done when').readOnly).toBe(true);
   await user.clear(most);
   await user.type(most, '2500');
@@ -76,7 +76,7 @@ it('asks before a new filter lets an interest stream drop messages', async () =>
 it('turns a 412 of a consumer into a choice', async () => {
   const state = freightState();
   const { user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
-  const tries = await screen.findByLabelText('Deliver at most');
+  const tries = await screen.findByLabelText('Maximum deliveries');
   await user.clear(tries);
   await user.type(tries, '7');
   Object.assign(consumerOf(state, 'billing-worker'), { description: 'Changed by another', etag: '"v9"' });

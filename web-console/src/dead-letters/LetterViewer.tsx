@@ -25,7 +25,7 @@ export function LetterViewer({ account, letter, onNewer, onOlder, children }: Pr
       <dd>{reasonWords(letter.reason)}</dd>
       {letter.detail ? (
         <>
-          <dt>Worker said</dt>
+          <dt>Worker’s error</dt>
           <dd>{letter.detail}</dd>
         </>
       ) : null}

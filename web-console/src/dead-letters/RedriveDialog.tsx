@@ -98,7 +98,7 @@ export function RedriveDialog({ account, targets, original, onClose, onDone }: P
       ) : null}
       <RateField
         size={false}
-        label="Messages a second"
+        label="Messages per second"
         optional
         value={rateText}
         onChange={setRateText}

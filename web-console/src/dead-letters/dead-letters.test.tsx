@@ -42,13 +42,13 @@ it('shows the refusal of the dry run, then the progress of a redrive, and stops 
     'No stream takes nowhere.',
     ({ body }) => body.subject === 'nowhere',
   );
-  await screen.findByText('Worker said');
+  await screen.findByText('Worker’s error');
   await user.click(screen.getByText('Redrive all'));
   await user.click(await screen.findByText('A subject'));
   await user.type(screen.getByLabelText('Subject'), 'nowhere');
   await screen.findByText('No stream takes nowhere.');
   await user.click(screen.getByText('Their consumer'));
-  await user.type(screen.getByLabelText(/Messages a second/), '5/s');
+  await user.type(screen.getByLabelText(/Messages per second/), '5/s');
   await screen.findByText('2 s or more');
   await user.click(screen.getByText('Redrive 12 messages'));
   await screen.findByText('Redriving ORDERS / billing-worker: 5 of 12');
@@ -58,7 +58,7 @@ it('shows the refusal of the dry run, then the progress of a redrive, and stops 
 
 it('discards all of one consumer over several calls, and leaves the others', async () => {
   const { state, user } = open(BILLING);
-  await screen.findByText('Worker said');
+  await screen.findByText('Worker’s error');
   await user.click(screen.getByText('Discard all'));
   const dialog = within(await screen.findByRole('dialog'));
   await dialog.findByText('at least 10');

@@ -19,7 +19,10 @@ export const ACCOUNT_SECTIONS = [
   {
     text: 'Overview',
     icon: IconLayoutDashboard,
-    pages: [{ to: ACCOUNT, text: 'Overview', keywords: 'home dashboard' }],
+    pages: [
+      { to: ACCOUNT, text: 'Overview', keywords: 'home dashboard' },
+      { to: `${ACCOUNT}/map`, text: 'Map', keywords: 'topology lineage graph relations dependencies' },
+    ],
   },
   {
     text: 'Streams',

@@ -3,6 +3,7 @@ import { account, stream } from './parents';
 
 const TABS = [
   'consumers',
+  'relations',
   'metrics',
   'subjects',
   'schemas',
@@ -65,5 +66,15 @@ export const messageRoutes = [
     staticData: { crumb: { text: 'Publish and watch' } },
     validateSearch: filtersOf,
     component: lazyRouteComponent(() => import('../messages/SubjectsPage'), 'SubjectsPage'),
+  }),
+  createRoute({
+    getParentRoute: () => account,
+    path: '/map',
+    staticData: { crumb: { text: 'Map' } },
+    validateSearch: (search: Record<string, unknown>): { q?: string; focus?: string } => ({
+      q: textOf(search.q),
+      focus: textOf(search.focus),
+    }),
+    component: lazyRouteComponent(() => import('../map/MapPage'), 'MapPage'),
   }),
 ] as const;

@@ -37,6 +37,7 @@ const columnsOf = (account: string): Column<SchemaSummary>[] => [
 
 export function SchemasPage() {
   const account = useHere().account.id;
+  const org = useHere().org.id;
   const { q = '' } = useSearch({ from: '/accounts/$account/schemas/' });
   const navigate = useNavigate();
   const [typed, setTyped] = useTyped(q);
@@ -109,7 +110,7 @@ export function SchemasPage() {
         <div className="stack">
           <p className="small ink2">
             Confluent’s serializers use this URL, with any user name and an{' '}
-            <Link to="/accounts/$account/service-accounts" params={{ account }}>
+            <Link to="/orgs/$org/service-accounts" params={{ org }}>
               API token
             </Link>{' '}
             as the password.

@@ -7,28 +7,35 @@ import { archivedWords } from '../lib/stream-words';
 import { Section } from '../ui/Page';
 import { Note } from '../ui/states';
 
-/** How much of a stream is on disk and how much in object storage, and why archiving has stopped. */
-export function ArchiveSection({ stream }: { stream: Stream }) {
+const ruleOf = (stream: Stream) =>
+  archivedWords(parseDuration(stream.archive_after ?? '0s'), stream.local_bytes ?? null);
+
+/** Why archiving has stopped, if it has. */
+export function ArchiveNote({ stream }: { stream: Stream }) {
   const account = useAccount(stream.account_id).data;
-  const { local_bytes: local = 0, archived_bytes: archived = 0 } = stream.state;
-  const rule = archivedWords(parseDuration(stream.archive_after ?? '0s'), stream.local_bytes ?? null);
   const limit = account?.limits.archive_bytes ?? -1;
-  const full = rule !== '' && limit >= 0 && (account?.usage?.archive_bytes ?? 0) >= limit;
-  const waiting = stream.state.bytes - archived;
+  const full = ruleOf(stream) !== '' && limit >= 0 && (account?.usage?.archive_bytes ?? 0) >= limit;
+  const waiting = stream.state.bytes - (stream.state.archived_bytes ?? 0);
+  return full ? (
+    <Note tone="fault" title="The account's archive is full.">
+      Messages stay on disk, and publishers are refused when there is no more room.{' '}
+      <Link to="/accounts/$account/settings" params={{ account: stream.account_id }} search={{ edit: 'limits' }}>
+        Change limits
+      </Link>
+    </Note>
+  ) : stream.local_bytes && waiting >= 2 * stream.local_bytes ? (
+    <Note tone="watch" title="The archive is behind.">
+      {bytes(waiting)} are not archived yet. Publishers may be slowed or refused until it catches up.
+    </Note>
+  ) : null;
+}
+
+/** How much of a stream is on disk and how much in object storage. */
+export function ArchiveSection({ stream }: { stream: Stream }) {
+  const { local_bytes: local = 0, archived_bytes: archived = 0 } = stream.state;
+  const rule = ruleOf(stream);
   return (
     <Section title="Archive" aside={rule ? `messages ${rule}` : 'turned off; archived messages stay readable'}>
-      {full ? (
-        <Note tone="fault" title="The account's archive is full.">
-          Messages stay on disk, and publishers are refused when there is no more room.{' '}
-          <Link to="/accounts/$account/settings" params={{ account: stream.account_id }} search={{ edit: 'limits' }}>
-            Change limits
-          </Link>
-        </Note>
-      ) : stream.local_bytes && waiting >= 2 * stream.local_bytes ? (
-        <Note tone="watch" title="The archive is behind.">
-          {bytes(waiting)} are not archived yet. Publishers may be slowed or refused until it catches up.
-        </Note>
-      ) : null}
       <dl className="pairs">
         <dt>On disk</dt>
         <dd>

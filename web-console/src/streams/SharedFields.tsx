@@ -56,10 +56,10 @@ type Medium = 'file' | 'memory';
 
 /** Where messages are kept. `fixed` tells on edit why that stays. */
 export function MediumField({ value, onChange, fixed }: { value: Medium; onChange: (value: Medium) => void; fixed: string | null }) {
-  if (fixed) return <Locked label="Medium" value={value} why={fixed} />;
+  if (fixed) return <Locked label="Storage type" value={value} why={fixed} />;
   return (
     <Choice
-      label="Medium"
+      label="Storage type"
       short
       value={value}
       onChange={onChange}
@@ -91,7 +91,7 @@ export function ReplicasField({ value, onChange, of }: { value: Replicas; onChan
 /** Tags that a node must have to carry a replica. */
 export function NodeTagsField({ tags, onChange }: { tags: string[]; onChange: (tags: string[]) => void }) {
   return (
-    <Field label="Only nodes tagged" optional help="Enter or comma adds one, like az:a.">
+    <Field label="Placement tags" optional help="Enter or comma adds one, like az:a.">
       {(id, described) => <SubjectInput id={id} describedBy={described} subjects={tags} wrong={false} plain placeholder="az:a" onChange={onChange} />}
     </Field>
   );

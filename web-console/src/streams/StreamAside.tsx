@@ -1,7 +1,8 @@
 import type { Account, Stream, UpdateImpact } from '../api/types';
 import type { DryRunState } from '../api/use-dry-run';
 import { jetStream } from '../lib/account-words';
-import { bytes, bytesOf, share } from '../lib/format';
+import { leftWords, levelOf, roomOf } from '../lib/capacity';
+import { bytes } from '../lib/format';
 import { type StreamForm, streamSentence, toConfig } from './stream-model';
 import { CodeTabs, type CodeTab } from '../ui/Code';
 import { LevelTube } from '../ui/LevelTube';
@@ -27,7 +28,7 @@ export function StreamAside({ form, account, state, dryRun, tabs }: Props) {
   const archives = Boolean(config.archive_after ?? config.local_bytes);
   const read = allRead(streamReadings(form));
   const limit = account ? jetStream(account)[form.storage === 'file' ? 'storage_bytes' : 'memory_bytes'] : -1;
-  const used = account?.usage ? (form.storage === 'file' ? account.usage.storage_bytes : account.usage.memory_bytes) : null;
+  const room = account && roomOf(account, form.storage === 'file' ? 'storage' : 'memory');
   return (
     <aside>
       <div className="label">What this will do</div>
@@ -39,22 +40,22 @@ export function StreamAside({ form, account, state, dryRun, tabs }: Props) {
           <caption className="vh">Impact</caption>
           <tbody>
             <tr>
-              <td className="ink2">Largest it can grow</td>
+              <td className="ink2">Size limit</td>
               <td className="num">{!read ? '–' : size < 0 ? 'no limit of its own' : bytes(size)}</td>
             </tr>
-            {used !== null ? (
+            {room ? (
               <tr>
                 <td className="ink2">{form.storage === 'file' ? 'Account storage now' : 'Account memory now'}</td>
                 <td className="num">
                   {limit >= 0 ? (
                     <span className="line" style={{ justifyContent: 'flex-end' }}>
                       <span style={{ width: 74 }}>
-                        <LevelTube percent={share(used, limit)} />
+                        <LevelTube {...levelOf(room)} />
                       </span>
-                      {bytesOf(used, limit)}
+                      {leftWords(room)}
                     </span>
                   ) : (
-                    `${bytes(used)}, no limit`
+                    `${bytes(room.used)}, no limit`
                   )}
                 </td>
               </tr>

@@ -142,11 +142,11 @@ function Retention({ form, editing }: Pick<Props, 'form' | 'editing'>) {
           />
         )}
         <div className="pair">
-          <DurationField label="Oldest" {...textProps(form, 'maxAge')} {...unitProps(form, 'maxAgeUnit')} />
-          <SizeField label="Size" {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
-          <CountField label="Messages" {...textProps(form, 'maxMsgs')} />
-          <SizeField label="Largest message" placeholder="account’s limit" {...textProps(form, 'maxMsgSize')} {...unitProps(form, 'maxMsgSizeUnit')} />
-          <CountField label="Messages a subject" {...textProps(form, 'maxMsgsPerSubject')} />
+          <DurationField label="Maximum age" {...textProps(form, 'maxAge')} {...unitProps(form, 'maxAgeUnit')} />
+          <SizeField label="Maximum size" {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
+          <CountField label="Maximum messages" {...textProps(form, 'maxMsgs')} />
+          <SizeField label="Maximum message size" placeholder="account’s limit" {...textProps(form, 'maxMsgSize')} {...unitProps(form, 'maxMsgSizeUnit')} />
+          <CountField label="Maximum messages per subject" {...textProps(form, 'maxMsgsPerSubject')} />
           <DurationField
             label="Duplicate window"
             placeholder="2"
@@ -183,16 +183,16 @@ function Retention({ form, editing }: Pick<Props, 'form' | 'editing'>) {
           />
           <div className="pair">
             <DurationField
-              label="Leave a marker for"
+              label="Delete marker TTL"
               placeholder="no marker"
               help="When the last message of a subject ends by its age."
               {...textProps(form, 'markerTtl')}
               {...unitProps(form, 'markerTtlUnit')}
             />
             {editing ? (
-              <Locked label="Consumers at most" value={values.maxConsumers || 'no limit'} why="Fixed when the stream is made." />
+              <Locked label="Maximum consumers" value={values.maxConsumers || 'no limit'} why="Fixed when the stream is made." />
             ) : (
-              <CountField label="Consumers at most" {...textProps(form, 'maxConsumers')} />
+              <CountField label="Maximum consumers" {...textProps(form, 'maxConsumers')} />
             )}
           </div>
         </More>

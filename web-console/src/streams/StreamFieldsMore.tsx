@@ -61,8 +61,8 @@ export function StorageAndBehaviour({ form, editing }: Props) {
                 value={values.persist}
                 onChange={(value) => form.setFieldValue('persist', value)}
                 options={[
-                  { value: 'default', label: 'Before OK' },
-                  { value: 'async', label: 'Soon after', ...(values.replicas === '1' ? {} : { blocked: 'Only with one replica.' }) },
+                  { value: 'default', label: 'Synchronous' },
+                  { value: 'async', label: 'Asynchronous', ...(values.replicas === '1' ? {} : { blocked: 'Only with one replica.' }) },
                 ]}
                 help={values.persist === 'async' ? 'Faster; the last moments before a crash may be lost. One replica only.' : 'What a publisher heard OK for is on disk.'}
               />
@@ -86,7 +86,7 @@ export function StorageAndBehaviour({ form, editing }: Props) {
             {check('allowAtomic', 'Allow atomic batches', 'A publisher may send several messages that are kept all or not at all.')}
             {check('allowBatched', 'Allow fast batches', 'A publisher may send many messages with few answers.')}
           </More>
-          <More title="Publish again what is kept" open={values.republishDest !== ''}>
+          <More title="Republish" open={values.republishDest !== ''}>
             <div className="pair">
               <TextField form={form} path="republishSrc" label="Messages of" mono subject optional placeholder=">" />
               <TextField form={form} path="republishDest" label="On subject" mono optional placeholder="kept.>" />
@@ -111,11 +111,11 @@ export function GuardRails({ form, editing }: Props) {
         {check('denyDelete', 'Forbid deleting single messages', 'One way: it cannot be allowed again.', editing?.denyDelete ? oneWay : undefined)}
         {check('denyPurge', 'Forbid purging', 'One way: it cannot be allowed again.', editing?.denyPurge ? oneWay : undefined)}
         {editing ? check('sealed', 'Seal: nothing is added or taken any more', 'One way: a sealed stream stays sealed.', editing.sealed ? oneWay : undefined) : null}
-        <More title="Limits of its consumers" open={values.limitAckPending !== '' || values.limitInactive !== ''}>
+        <More title="Consumer limits" open={values.limitAckPending !== '' || values.limitInactive !== ''}>
           <div className="pair">
-            <CountField label="Unacknowledged at most" {...textProps(form, 'limitAckPending')} help="Messages, for each consumer." />
+            <CountField label="Maximum pending acks" {...textProps(form, 'limitAckPending')} help="Messages, for each consumer." />
             <DurationField
-              label="Removed when idle for"
+              label="Inactive threshold"
               placeholder="never"
               {...textProps(form, 'limitInactive')}
               {...unitProps(form, 'limitInactiveUnit')}

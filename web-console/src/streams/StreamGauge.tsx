@@ -2,13 +2,13 @@ import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
 import { type ConsumerSummary, useConsumerSummaries } from '../api/health';
 import type { Stream } from '../api/types';
-import { big, bytes, bytesLike, count, lastTime, rate, span } from '../lib/format';
+import { big, bytes, count, lastTime, rate, span } from '../lib/format';
 import { lagLevel, lagWords, toneOf } from '../lib/lag';
 import { fullness } from '../lib/stream-words';
 import { useNow } from '../lib/use-now';
 import { useRates } from '../lib/use-rates';
 import { FlowGauge, type Outlet } from '../ui/FlowGauge';
-import { rateText } from './list-parts';
+import { ConsumerName, rateText } from './list-parts';
 
 const MOST_OUTLETS = 5;
 
@@ -18,7 +18,7 @@ function outletOf(consumer: ConsumerSummary, account: string): Outlet {
     key: consumer.name,
     name: (
       <Link className="resource" to="/accounts/$account/streams/$stream/consumers/$consumer" params={{ account, stream: consumer.stream_name, consumer: consumer.name }}>
-        {consumer.name}
+        <ConsumerName account={account} name={consumer.name} />
       </Link>
     ),
     valve: tone === 'held' ? 'held' : 'open',
@@ -78,8 +78,8 @@ export function StreamGauge({ account, stream, readAt }: { account: string; stre
       tank={{
         percent: full ? full.percent : null,
         title: 'Stored',
-        limits: full ? (hasMessages && stream.state.first_time ? `Oldest ${span(now - Date.parse(stream.state.first_time))}` : 'Empty') : 'No size or count limit',
-        reading: bytesLike(stream.state.bytes, stream.max_bytes),
+        limits: full ? (hasMessages && stream.state.first_time ? `Oldest message ${span(now - Date.parse(stream.state.first_time))}` : 'Empty') : 'No size or count limit',
+        reading: bytes(stream.state.bytes),
         facts: (
           <>
             {full ? (

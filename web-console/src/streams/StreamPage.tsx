@@ -37,12 +37,17 @@ import { emptyDraft } from '../messages/draft';
 import { exampleSubject } from '../onboarding/snippets';
 import type { Publishing } from '../messages/PublishDialog';
 import { OriginsSection } from '../origins/OriginsSection';
+import { LostStream } from '../regions/LostStream';
+import { RegionNotes } from '../regions/RegionNotes';
 import { MessagesTab } from './MessagesTab';
 import { PurgeDialog } from './PurgeDialog';
 import { StreamGauge } from './StreamGauge';
 
 // The page opens on its messages, and the rest would take it over the first route's budget.
 const ArchiveSection = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveSection }));
+const ArchiveNote = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveNote }));
+const Dependents = lazy(async () => ({ default: (await import('./Relations')).Dependents }));
+const RelationsTab = lazy(async () => ({ default: (await import('./Relations')).RelationsTab }));
 const BindingsTab = lazy(async () => ({ default: (await import('../schemas/BindingsTab')).BindingsTab }));
 const CountersTab = lazy(async () => ({ default: (await import('../schedules/CountersTab')).CountersTab }));
 const SchedulesTab = lazy(async () => ({ default: (await import('../schedules/SchedulesTab')).SchedulesTab }));
@@ -55,7 +60,7 @@ const SubjectsTab = lazy(async () => ({ default: (await import('./SubjectsTab'))
 const StreamCharts = lazy(async () => ({ default: (await import('../history/StreamCharts')).StreamCharts }));
 const PublishDialog = lazy(async () => ({ default: (await import('../messages/PublishDialog')).PublishDialog }));
 
-const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schemas: 'schemas', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
+const TABS = { Messages: undefined, Consumers: 'consumers', Relations: 'relations', Metrics: 'metrics', Subjects: 'subjects', Schemas: 'schemas', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
 
 export function StreamPage() {
@@ -65,7 +70,11 @@ export function StreamPage() {
   if (query.isPending) return <Loading what={`stream ${name}`} columns={['In', 'Stored', 'Consumers']} rows={4} />;
   if (!query.data) {
     const error = asApiError(query.error);
-    return error.status === 404 ? <NoStream account={account} name={name} /> : <ErrorPanel page what={`Stream ${name} could not be read`} error={error} onRetry={() => void query.refetch()} />;
+    return (
+      <LostStream account={account} name={name} error={error}>
+        {error.status === 404 ? <NoStream account={account} name={name} /> : <ErrorPanel page what={`Stream ${name} could not be read`} error={error} onRetry={() => void query.refetch()} />}
+      </LostStream>
+    );
   }
   return (
     <>
@@ -125,7 +134,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const [dialog, setDialog] = useState<'purge' | 'delete' | null>(null);
   const [publishing, setPublishing] = useState<Publishing | null>(null);
   const own = stream.subjects[0];
-  const noPublish = useDenied('messages:write') ?? (own ? null : 'The stream has no subjects of its own.');
+  const noPublish = useDenied('messages:write') ?? (stream.superseded_by ? `${stream.superseded_by.stream} has taken over its subjects.` : own ? null : 'The stream has no subjects of its own.');
   const finding = useStreamHealth(account, stream.name);
   const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
   const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
@@ -137,6 +146,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const impact = useDeleteImpact(account, stream, dialog === 'delete');
   const replicas = quorum(stream.num_replicas, stream.cluster);
   const cluster = useCluster(account, replicas.replicas.length > 1);
+  const archives = stream.state.archived_bytes !== undefined;
   const until = impact.data?.restorable_until ?? null;
 
   return (
@@ -158,6 +168,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
             ) : stream.subjects.length ? (
               <SubjectList subjects={stream.subjects} most={3} />
             ) : null}
+            {stream.mirror ? <a href="#origins">Lag and promotion</a> : null}
             <span>{keepsWords(stream)}</span>
             <span className="line">
               {stream.storage === 'file' ? 'File' : 'Memory'} storage <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
@@ -203,12 +214,12 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           {bytes(stream.state.bytes)} in {count(stream.state.messages)} messages are all it may hold, and it refuses new ones when full. Raise the limit, purge, or let consumers work it off.
         </Note>
       ) : null}
+      <RegionNotes stream={stream} />
+      <Suspense>{archives ? <ArchiveNote stream={stream} /> : null}</Suspense>
       <div style={{ paddingBottom: 22 }}>
         <StreamGauge account={account} stream={stream} readAt={readAt} />
         <Losses status={stream.status} />
       </div>
-      <Suspense>{stream.state.archived_bytes === undefined ? null : <ArchiveSection stream={stream} />}</Suspense>
-      <OriginsSection of={stream} />
       <TabList
         id={id}
         label={`Parts of ${name}`}
@@ -229,6 +240,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         {tab === 'Messages' ? <MessagesTab account={account} stream={stream} search={search} onPublish={setPublishing} /> : null}
         <Suspense>
           {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
+          {tab === 'Relations' ? <RelationsTab stream={stream} /> : null}
           {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
           {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
           {tab === 'Schemas' ? <BindingsTab stream={stream} /> : null}
@@ -240,6 +252,10 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
         </Suspense>
       </div>
+      <div id="origins">
+        <OriginsSection of={stream} />
+      </div>
+      <Suspense>{archives ? <ArchiveSection stream={stream} /> : null}</Suspense>
       {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
         <Section
           title="Replicas"
@@ -266,7 +282,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         ]}
         consequence={
           <>
-            {stream.subjects.length ? `What is published on ${stream.subjects.join(', ')} is no longer kept. ` : ''}
+            {stream.superseded_by ? `The live stream ${stream.superseded_by.stream} is not affected. ` : stream.subjects.length ? `What is published on ${stream.subjects.join(', ')} is no longer kept. ` : ''}
             {impact.error ? <ErrorLine error={asApiError(impact.error)} /> : until ? `It can be restored with its messages until ${dateTime(until, zone)}, under Settings.` : 'There is no undo.'}
           </>
         }
@@ -286,7 +302,9 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           await navigate({ to: '/accounts/$account/streams', params: { account } });
           await refresh('streams', 'account', 'deleted-streams');
         }}
-      />
+      >
+        <Suspense>{dialog === 'delete' ? <Dependents account={account} stream={name} title="These depend on it" /> : null}</Suspense>
+      </DangerDialog>
     </>
   );
 }
@@ -295,10 +313,10 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
 function Losses({ status }: { status: Stream['status'] }) {
   const { zone } = usePrefs();
   if (!status) return null;
-  const refused = `Refused, with no reply subject to say so: ${count(status.refused_without_reply)}`;
+  const refused = `Rejected fire-and-forget publishes: ${count(status.refused_without_reply)}`;
   return (
     <p className="line wrap small ink3" style={{ marginTop: 12, gap: '0 20px' }}>
-      <span>Oldest dropped to make room: {count(status.discarded)}</span>
+      <span>Discarded by limits: {count(status.discarded)}</span>
       {status.refused_without_reply === '0' ? <span>{refused}</span> : <StateMark state="watch" className="wrap-words">{refused}</StateMark>}
       {status.counted_since ? <span>Counted since {dateTime(status.counted_since, zone)}</span> : null}
     </p>

@@ -8,8 +8,8 @@ import { useHere } from '../frame/here';
 import { bytes, count, plural, shortCount } from '../lib/format';
 import { closest } from '../lib/subject';
 import { useDebounced } from '../lib/use-debounced';
+import { useOpenRegions } from '../regions/api';
 import type { StreamsSearch } from '../routes/stream-list';
-import { ButtonLink } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { DataTable } from '../ui/DataTable';
 import { ErrorPanel } from '../ui/ErrorPanel';
@@ -22,7 +22,7 @@ import { useTableKeys } from '../ui/use-table-keys';
 import { changed, SampleWords, sortIn, sortText, TextFilter } from './list-parts';
 import { streamColumns } from './stream-columns';
 
-const VIEW_WORDS = { needs_look: 'needs a look', workqueue: 'work queues', idle: 'no consumer', buckets: 'of buckets' };
+const VIEW_WORDS = { needs_look: 'needs a look', workqueue: 'work queues', idle: 'no consumer', buckets: 'bucket streams' };
 const NO_ROWS: StreamSummary[] = [];
 
 function CreateStream({ account }: { account: string }) {
@@ -62,7 +62,8 @@ export function StreamsPage() {
   });
   const { first, data: rows = NO_ROWS } = query;
   const stale = Boolean(query.error && first);
-  const columns = useMemo(() => streamColumns(account, stale), [account, stale]);
+  const regional = useOpenRegions(account).length > 1;
+  const columns = useMemo(() => streamColumns(account, stale, regional), [account, stale, regional]);
   const filter = useRef<HTMLInputElement>(null);
 
   const setSearch = (change: Parameters<typeof changed<StreamsSearch>>[1]) =>
@@ -93,14 +94,7 @@ export function StreamsPage() {
             </>
           ) : null
         }
-        actions={
-          <>
-            <ButtonLink to="/accounts/$account/streams/~snapshots" params={{ account }}>
-              Snapshots
-            </ButtonLink>
-            <CreateStream account={account} />
-          </>
-        }
+        actions={<CreateStream account={account} />}
       />
       {stale ? <Reconnecting query={{ ...query, error: asApiError(query.error) }} /> : null}
       {query.isPending ? <Loading what={`streams of ${here.account.name}`} columns={['Name', 'Subjects', 'Messages', 'Size']} /> : null}
@@ -135,7 +129,7 @@ export function StreamsPage() {
                 { value: 'needs_look', label: `Needs a look ${count(first.counts.needs_look)}` },
                 { value: 'workqueue', label: `Work queues ${count(first.counts.workqueue)}`, className: 'from-desk' },
                 { value: 'idle', label: `No consumer ${count(first.counts.no_consumer)}`, className: 'from-desk' },
-                ...(first.counts.buckets ? [{ value: 'buckets' as const, label: `Of buckets ${count(first.counts.buckets)}` }] : []),
+                ...(first.counts.buckets ? [{ value: 'buckets' as const, label: `Bucket streams ${count(first.counts.buckets)}` }] : []),
               ]}
             />
           </div>

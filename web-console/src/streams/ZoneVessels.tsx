@@ -59,14 +59,14 @@ export function ZoneVessels({ quorum, zoneOf }: Props) {
           <li key={i} className="vessel off">
             <div className="pot" aria-hidden="true" />
             <div className="told">
-              <span className="ink2">{quorum.replicas.length ? 'No node yet' : 'Not told'}</span>
+              <span className="ink2">{quorum.replicas.length ? 'No node yet' : 'Unknown'}</span>
             </div>
           </li>
         ))}
       </ul>
       <p className="commit">
         <StateMark state={quorum.state === 'lost' ? 'fault' : quorum.state === 'bare' ? 'watch' : 'steady'}>
-          {quorum.state === 'solo' ? 'One replica' : quorum.state === 'lost' ? 'No quorum' : quorum.state === 'bare' ? 'None to spare' : `${quorum.margin === 1 ? 'One' : quorum.margin} to spare`}
+          {quorum.state === 'solo' ? 'One replica' : quorum.state === 'lost' ? 'No quorum' : quorum.word}
         </StateMark>
         <span className="ink2">{quorum.means}</span>
       </p>

@@ -21,9 +21,9 @@ it('sends the settings as fields to the API and as metadata to the CLI', () => {
 });
 
 it('divides a stream by the setting that keeps less on disk', () => {
-  const aged = form({ archiveAfter: '1', maxAge: '10', maxBytes: '100' });
+  const aged = form({ archiveAfter: '1', maxAge: '10', maxBytes: '100 GB' });
   expect(archiveSplit(aged, undefined, 0)).toEqual({ basis: 'when full', local: 10e9, archived: 90e9 });
-  expect(archiveSplit({ ...aged, localBytes: '2' }, undefined, 0)?.local).toBe(2e9);
+  expect(archiveSplit({ ...aged, localBytes: '2 GB' }, undefined, 0)?.local).toBe(2e9);
   expect(archiveSplit({ ...aged, archiveAfter: '11' }, undefined, 0)?.archived).toBe(0);
   expect(archiveSplit({ ...aged, maxAge: '' }, undefined, 0)).toBeNull();
   const state = { bytes: 400, first_time: '2026-01-01T00:00:00Z' };
@@ -47,7 +47,7 @@ it('shows what archiving saves', async () => {
     { amount_without_allowance: 150, archive },
     ({ query }) => query.storage_bytes === '6000000000' && query.archive_bytes === '18000000000',
   );
-  await user.click(await screen.findByLabelText('Size'));
+  await user.click(await screen.findByLabelText('Maximum size'));
   await user.paste('20 GB');
   await user.click(screen.getByLabelText('Keep on disk'));
   await user.paste('2 GB');

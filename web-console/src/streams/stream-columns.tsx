@@ -12,6 +12,7 @@ import { Figure, LagCell, NameCell, rateText } from './list-parts';
 
 /** What a stream takes: its subjects, its origin or its sources. */
 export function Intake({ stream }: { stream: StreamSummary }) {
+  if (stream.health.reason === 'superseded') return <span className="ink2">superseded</span>;
   if (stream.mirror_of !== null) {
     return (
       <span className="ink2">
@@ -26,7 +27,7 @@ export function Intake({ stream }: { stream: StreamSummary }) {
 }
 
 /** The ids of sortable columns are those of the API's `sort`. */
-export function streamColumns(account: string, stale: boolean): Column<StreamSummary>[] {
+export function streamColumns(account: string, stale: boolean, regional = false): Column<StreamSummary>[] {
   const held = (stream: StreamSummary, figure: React.ReactNode) => <Held cluster={stream.cluster}>{figure}</Held>;
   return [
     {
@@ -51,6 +52,16 @@ export function streamColumns(account: string, stale: boolean): Column<StreamSum
         </>
       ),
     },
+    ...(regional
+      ? [
+          {
+            id: 'region',
+            header: 'Region',
+            cellClassName: 'mono',
+            cell: (stream: StreamSummary) => stream.cluster?.name,
+          },
+        ]
+      : []),
     { id: 'subjects', header: 'Subjects', className: 'from-desk', cell: (stream) => <Intake stream={stream} /> },
     {
       id: 'retention',
@@ -96,7 +107,7 @@ export function streamColumns(account: string, stale: boolean): Column<StreamSum
     },
     {
       id: 'lag_seconds',
-      header: 'Furthest behind',
+      header: 'Highest lag',
       className: 'num from-desk from-1060',
       sortFirst: 'desc',
       cell: (stream) => (stream.consumer_count ? <LagCell row={stream} /> : <Figure>–</Figure>),
@@ -109,7 +120,7 @@ export function streamColumns(account: string, stale: boolean): Column<StreamSum
     },
     {
       id: 'last_time',
-      header: 'Last in',
+      header: 'Last message',
       className: 'num from-desk from-wide',
       cellClassName: 'ink3',
       sortFirst: 'desc',

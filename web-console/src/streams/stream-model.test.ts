@@ -10,7 +10,7 @@ const form = (change: Partial<StreamForm>): StreamForm => ({ ...EMPTY_STREAM, na
 describe('the configuration of the form', () => {
   it('speaks the broker’s words and units', () => {
     const config = toConfig(form({ maxAge: '7', maxBytes: '20', maxMsgSize: '1', discard: 'new', compress: true }));
-    expect(config).toMatchObject({ max_age: '168h', max_bytes: 20_000_000_000, max_msg_size: 1_000_000, max_msgs: -1, discard: 'new', compression: 's2', duplicate_window: '2m' });
+    expect(config).toMatchObject({ max_age: '168h', max_bytes: 20 * 2 ** 30, max_msg_size: 2 ** 20, max_msgs: -1, discard: 'new', compression: 's2', duplicate_window: '2m' });
   });
   it.each(['1', '3'] as const)('promises publishers nothing for a mirror with %s replicas', (replicas) => {
     expect(streamSentence(form({ mirror: EMPTY_SOURCE, replicas }))).toMatch(/The copy is on disk.* may lag behind its origin\.$/);
@@ -83,7 +83,7 @@ describe('the checks of the form', () => {
 describe('the sentence', () => {
   it('says what acts first and what happens when full', () => {
     expect(streamSentence(form({ maxAge: '30', maxBytes: '5' }))).toBe(
-      'Keeps the last 30 days or 5 GB, whichever is less. When full, the oldest go first. Every message is on disk before its publisher hears OK.',
+      'Keeps the last 30 days or 5 GiB, whichever is less. When full, the oldest go first. Every message is on disk before its publisher hears OK.',
     );
   });
   it('warns that memory does not survive a restart', () => {
@@ -94,7 +94,7 @@ describe('the sentence', () => {
 describe('edits', () => {
   const before = form({ maxBytes: '20', maxAge: '7' });
   it('sends only what changed', () => {
-    expect(toPatch(changes(before, form({ maxBytes: '25', maxAge: '7' })))).toEqual({ max_bytes: 25_000_000_000 });
+    expect(toPatch(changes(before, form({ maxBytes: '25', maxAge: '7' })))).toEqual({ max_bytes: 25 * 2 ** 30 });
   });
   it('keeps theirs where both changed a field and adds mine elsewhere', () => {
     const rows = mergeRows(changes(before, form({ maxBytes: '30', maxAge: '7' })), changes(before, form({ maxBytes: '25', maxAge: '14' })));

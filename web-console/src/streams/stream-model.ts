@@ -120,10 +120,10 @@ export function fromStream(stream: Stream): StreamForm {
   const window = durationField(stream.duplicate_window, 'minutes');
   const marker = durationField(stream.subject_delete_marker_ttl, 'minutes');
   const inactive = durationField(stream.consumer_limits?.inactive_threshold, 'minutes');
-  const maxBytes = sizeField(stream.max_bytes, 'GB');
+  const maxBytes = sizeField(stream.max_bytes, 'GiB');
   const after = durationField(stream.archive_after, 'days');
-  const local = sizeField(stream.local_bytes ?? -1, 'GB');
-  const largest = sizeField(stream.max_msg_size, 'MB');
+  const local = sizeField(stream.local_bytes ?? -1, 'GiB');
+  const largest = sizeField(stream.max_msg_size, 'MiB');
   return {
     ...fromTitled(TITLED_STREAM_FIELDS, stream),
     name: stream.name,

@@ -10,7 +10,7 @@ it('creates the stream that the form shows, with one idempotency key', async () 
   const { state, router, user } = renderApp(`${A}/streams/~new`);
   await user.type(await screen.findByLabelText('Name'), 'ORDERS');
   await user.type(screen.getByLabelText('Subjects'), 'orders.>,');
-  await user.type(screen.getByLabelText('Oldest'), '7');
+  await user.type(screen.getByLabelText('Maximum age'), '7');
   await user.click(screen.getByRole('radio', { name: 'Refuse new ones' }));
   await user.click(screen.getByRole('button', { name: 'Create stream' }));
   await expect.poll(() => router.state.location.pathname).toBe(`${A}/streams/ORDERS`);
@@ -35,10 +35,10 @@ it('names the stream whose subjects overlap and mends it on a press', async () =
 it('turns a 412 into a choice and adds only my field to theirs', async () => {
   const state = freightState();
   const { router, user } = renderApp(`${A}/streams/ORDERS/edit`, state);
-  const size = await screen.findByLabelText('Size');
+  const size = await screen.findByLabelText('Maximum size');
   await user.clear(size);
   await user.type(size, '25');
-  const oldest = screen.getByLabelText('Oldest');
+  const oldest = screen.getByLabelText('Maximum age');
   await user.clear(oldest);
   await user.type(oldest, '14');
   const entry = state.streams.get('ORDERS');

@@ -1,5 +1,5 @@
 import type { Connector, ConnectorCreate } from '../../src/connectors/api';
-import { ACCOUNT, added, type Call, found, pageOf, remove, routes } from '../call';
+import { ACCOUNT, added, type Call, found, pageOf, Refusal, remove, routes } from '../call';
 import { idOf, IDS, iso, newId, stamps } from '../ids';
 import type { TestingState } from '../seed';
 
@@ -75,6 +75,10 @@ export const connectorsRoutes = [
         secrets_set: Object.keys(secrets ?? {}),
       });
       return { ...made, signing_secret: webhook ? 'whsec_dGVzdGluZy10ZXN0aW5nLXRlc3Rpbmct' : null };
+    },
+    'dry:POST': () => {
+      const invalid = { field: 'stream', rule: 'invalid', source: 'body', reason: 'the account has no such stream' };
+      throw new Refusal(422, 'validation_failed', 'Invalid.', { invalid_parameters: [invalid] });
     },
     'GET /{connector}': read,
     'PATCH /{connector}': (call) => Object.assign(read(call), call.body),
