@@ -292,6 +292,10 @@ test('the service goes on when the home region is killed', async ({ owner, brows
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page).toHaveURL(/streams\/EVENTS/);
   await store(await join('west', credsOf(owner)), 'events.a', ['made meanwhile']);
+  const account = `/accounts/${owner.account}`;
+  const { regions } = await owner.call<{ regions: { mqtt_urls: string[] }[] }>('GET', `${account}/connect-info`);
+  const device = await owner.call('POST', `${account}/mqtt/devices`, { name: 'sensor', publish: ['a'] });
+  expect(device).toMatchObject({ mqtt_url: regions[1]?.mqtt_urls[0] });
   await expect((await owner.goto('/connect')).getByRole('tabpanel')).toContainText(urlOf('west'));
 });
 

@@ -185,6 +185,10 @@ test('a stream, a work queue and buckets are mirrored with their consumers', asy
   for (const stream of STREAMS) await post(`/streams/${stream}/actions/mirror`, { region: 'west', failover: true });
   await expectAllGoOn();
   await post('/streams/ORDERS/consumers/go/actions/set-up-dead-letters');
+  await post('/streams/ORDERS/consumers', { name: 'picky', filter_subject: 'ORDERS.hook' });
+  await post('/streams/ORDERS/consumers/picky/actions/set-up-dead-letters');
+  await who.must('consumer', 'next', 'ORDERS', 'picky', '--term');
+  await until('/dead-letters', { data: [{ consumer: 'picky' }] });
   await untilCopied('_WEST');
 
   expect(await get('/streams/QUEUE_WEST/consumers')).toMatchObject({
@@ -210,7 +214,8 @@ test('publishers, workers and a watcher go on when their region is lost and the 
   const page = await who.goto('/streams/ORDERS_WEST');
   await page.getByRole('button', { name: 'Promote mirror' }).click();
   await expect(page.getByRole('table', { name: 'Copied consumers' })).toContainText('Consumer java');
-  await expect(page.getByRole('dialog')).toContainText('Dead letters of go will wait');
+  await expect(page.getByRole('dialog')).toContainText('Dead letters of go, picky will wait');
+  await expect(page.getByRole('dialog').getByRole('link', { name: 'hook' })).toBeVisible();
   expect(await seriousFindings(page)).toEqual([]);
   await confirmByName(page, 'Promote mirror', 'ORDERS_WEST');
   await who.goto('/kv/settings_WEST');
@@ -242,6 +247,12 @@ test('the superseded origins are read and deleted while the work goes on', async
   }
   await expectAllGoOn();
   await expect(post('/streams', { name: 'ORDERS' })).rejects.toThrow(/already_exists/);
+});
+
+test('a dead letter from before the failover is listed and redriven', async () => {
+  expect(await get('/dead-letters?stream=ORDERS_WEST&consumer=picky')).toMatchObject({ data: [{ stream: 'ORDERS' }] });
+  await post('/streams/ORDERS/consumers/picky/actions/redrive', { all: true });
+  expect(await who.must('consumer', 'next', 'ORDERS', 'picky', '--count', '2', '--raw')).toContain('first');
 });
 
 test('failing back is the same procedure, also when a NATS client promotes', async () => {

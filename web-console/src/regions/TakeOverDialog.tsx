@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { asApiError } from '../api/error';
 import type { Stream } from '../api/types';
 import { count } from '../lib/format';
+import { Dependents } from '../streams/Relations';
 import { SubjectInput } from '../streams/SubjectInput';
 import { DangerDialog, type ImpactRow } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
@@ -52,6 +53,15 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
       }}
     >
       {mirror.failover ? <CopiedConsumers mirror={mirror} /> : null}
+      {mirror.mirror ? (
+        <Dependents
+          account={mirror.account_id}
+          stream={mirror.mirror.name}
+          except={mirror.name}
+          title={mirror.failover ? 'These go along' : `These stay with ${mirror.mirror.name}`}
+          omit={mirror.failover ? ['mirror', 'source'] : ['schema', 'device', 'dead_letters']}
+        />
+      ) : null}
       {origin.data?.warning ? (
         <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
           {origin.data.warning}

@@ -13,6 +13,7 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Min;
 import jakarta.ws.rs.Consumes;
@@ -29,12 +30,15 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class DeadLetterActionResource {
+    private final StreamAccess streams;
     private final Consumers consumers;
     private final DeadLetterSetups setups;
     private final Redrives redrives;
     private final Commands commands;
 
-    DeadLetterActionResource(Consumers consumers, DeadLetterSetups setups, Redrives redrives, Commands commands) {
+    DeadLetterActionResource(
+            Consumers consumers, DeadLetterSetups setups, Redrives redrives, Commands commands, StreamAccess streams) {
+        this.streams = streams;
         this.consumers = consumers;
         this.setups = setups;
         this.redrives = redrives;
@@ -133,7 +137,7 @@ public class DeadLetterActionResource {
             @PathParam("consumer") String consumer,
             Body<RedriveRequest> body) {
         RedriveRequest form = body.read();
-        ConsumerInfo info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, streams.liveName(account, stream), consumer);
         ObjectNode request = redrives.request(account, form);
         return commands.of(() -> redrives.start(account, info, request))
                 .plan(() -> redrives.count(account, info, request))
@@ -159,7 +163,7 @@ public class DeadLetterActionResource {
             @PathParam("consumer") String consumer,
             Body<Void> body) {
         body.requireEmpty();
-        ConsumerInfo info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, streams.liveName(account, stream), consumer);
         return commands.of(() -> redrives.cancel(account, info))
                 .plan(() -> redrives.tryCancel(account, info))
                 .once(body)

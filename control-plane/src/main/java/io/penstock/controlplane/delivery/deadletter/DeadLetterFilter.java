@@ -2,11 +2,12 @@ package io.penstock.controlplane.delivery.deadletter;
 
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.Messages;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Recognises dead letters by their headers. A null component matches all. Pure. */
-record DeadLetterFilter(String stream, String consumer, String reason) {
+record DeadLetterFilter(String stream, List<String> formerNames, String consumer, String reason) {
     private static final String HEADER = "Penstock-Dead-";
 
     /** The message as a dead letter; empty when it is none or does not match. */
@@ -27,7 +28,7 @@ record DeadLetterFilter(String stream, String consumer, String reason) {
                 message.size(),
                 message.payload());
         boolean wanted = !letter.reason().isEmpty()
-                && matches(stream, letter.stream())
+                && (matches(stream, letter.stream()) || formerNames.contains(letter.stream()))
                 && matches(consumer, letter.consumer())
                 && matches(reason, letter.reason());
         return wanted ? Optional.of(letter) : Optional.empty();

@@ -8,9 +8,11 @@ import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.streams.stream.StreamNames;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Comparator;
 import java.util.List;
@@ -27,12 +29,15 @@ public class DeadLetterPlaces {
     /** The most streams whose consumers one page of consumers looks at. */
     private static final int MAX_STREAMS_VISITED = 200;
 
+    private final StreamNames names;
     private final StreamAccess access;
     private final JetStream jetStream;
     private final StreamSubjects subjects;
     private final Statuses statuses;
 
-    DeadLetterPlaces(StreamAccess access, JetStream jetStream, StreamSubjects subjects, Statuses statuses) {
+    DeadLetterPlaces(
+            StreamAccess access, JetStream jetStream, StreamSubjects subjects, Statuses statuses, StreamNames names) {
+        this.names = names;
         this.access = access;
         this.jetStream = jetStream;
         this.subjects = subjects;
@@ -63,6 +68,15 @@ public class DeadLetterPlaces {
         String key() {
             return stream.name() + " " + subject + (others ? " >" : "");
         }
+    }
+
+    /** Letters from before a failover carry a former name of their stream. */
+    DeadLetterFilter filter(String account, String stream, String consumer, String reason) {
+        if (stream == null || !Names.isBrokerName(stream)) {
+            return new DeadLetterFilter(stream, List.of(), consumer, reason);
+        }
+        String live = access.liveName(account, stream);
+        return new DeadLetterFilter(live, names.former(account, live), consumer, reason);
     }
 
     /** The living stream that takes the subject. */
@@ -124,6 +138,7 @@ public class DeadLetterPlaces {
                 .toList();
         List<StreamAccess.Found> visited = ahead.subList(0, Math.min(ahead.size(), MAX_STREAMS_VISITED));
         List<ConsumerInfo> found = withDeadLetters(account, visited).stream()
+                .filter(info -> !info.json().path("standby").asBoolean())
                 .filter(info -> !info.stream().equals(after[0]) || info.name().compareTo(after[1]) > 0)
                 .toList();
         List<ConsumerInfo> shown = found.subList(0, Math.min(found.size(), window.size()));

@@ -163,7 +163,7 @@ public class DeadLetterResource {
         if (reason != null && !List.of("max_deliver", "terminated").contains(reason)) {
             throw ProblemException.invalidQuery("reason", "max_deliver or terminated");
         }
-        DeadLetterFilter filter = new DeadLetterFilter(stream, consumer, reason);
+        DeadLetterFilter filter = places.filter(account, stream, consumer, reason);
         List<DeadLetterPlaces.Place> where =
                 deadLetterStream == null ? places.of(account, filter) : places.in(account, deadLetterStream, filter);
         StreamSubjects.Page<DeadLetter> page = letters.list(account, where, filter, window, preview);
@@ -184,7 +184,7 @@ public class DeadLetterResource {
     public RestResponse<DiscardResult> discard(@PathParam("account") String account, Body<DiscardRequest> body) {
         DiscardRequest form = body.read();
         Selection selection = Selection.of(form.sequences(), form.all());
-        DeadLetterFilter filter = new DeadLetterFilter(form.stream(), form.consumer(), null);
+        DeadLetterFilter filter = places.filter(account, form.stream(), form.consumer(), null);
         DeadLetterPlaces.Place place = places.whole(account, form.deadLetterStream());
         long from = form.startSeq() == null ? 1 : Long.parseLong(form.startSeq());
         return commands.of(() -> letters.discard(account, place, filter, selection, from, false))

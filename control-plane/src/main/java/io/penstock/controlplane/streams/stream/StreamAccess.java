@@ -110,11 +110,16 @@ public class StreamAccess {
 
     /** As {@link #find}, but after a failover it returns the stream that clients reach by this name. */
     public Found findLive(String account, String stream) {
+        return find(account, liveName(account, stream));
+    }
+
+    /** The name of the stream that clients reach by this name. */
+    public String liveName(String account, String stream) {
         if (!names.canMove()) {
-            return find(account, stream);
+            return stream;
         }
         access.require(account);
-        return find(account, names.live(account, checked(stream)));
+        return names.live(account, checked(stream));
     }
 
     /** Checks a permission other than the operation's. */

@@ -6,6 +6,8 @@ import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Follows a stream's name across failovers. The broker does that for clients, but not for management connections. */
@@ -37,13 +39,23 @@ public class StreamNames {
                 .orElse(name);
     }
 
+    /** Empty also for a stream that cannot be asked. Checks no rights. */
+    public List<String> former(String account, String name) {
+        return canMove() ? ask(account, name).map(StreamInfo::formerNames).orElse(List.of()) : List.of();
+    }
+
     private boolean servesItself(String account, String name) {
+        return ask(account, name)
+                .filter(info -> !info.isSuperseded() && !info.isMirror())
+                .isPresent();
+    }
+
+    private Optional<StreamInfo> ask(String account, String name) {
         try {
-            StreamInfo info = jetStream.streamAsKnown(account, name);
-            return !info.isSuperseded() && !info.isMirror();
+            return Optional.of(jetStream.streamAsKnown(account, name));
         } catch (ProblemException refused) {
             if (ABSENT.contains(refused.code())) {
-                return false;
+                return Optional.empty();
             }
             throw refused;
         }
