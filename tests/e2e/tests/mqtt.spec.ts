@@ -75,6 +75,7 @@ test('a device made in the console publishes, gets a command sent while it was o
   await store(addresses().client, owner.creds, '$MQTT.send.commands.Press-7.stop', 'now');
   await page.getByRole('link', { name: 'Press-7' }).click();
   await expect(page.getByText('Queued messages: 1')).toBeVisible();
+  await expect(page.getByRole('link', { name: /DEVICES/ })).toBeVisible();
   await expect(page.getByRole('table', { name: 'Recent refusals' })).toContainText('devices/other/test');
   expect(await seriousFindings(page)).toEqual([]);
   await page.goBack();

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useConnectInfo } from '../api/queries';
 import { useConnections } from '../connections/api';
 import { useDenied } from '../frame/permissions';
+import { DeviceStreams } from '../streams/Relations';
 import { Ago } from '../ui/Ago';
 import { Button } from '../ui/Button';
 import { Copyable } from '../ui/Copyable';
@@ -79,6 +80,9 @@ function Details({ device }: { device: Device }) {
         }
       >
         <SessionsTable account={account} sessions={sessions} empty={NO_SESSION} />
+      </Section>
+      <Section title="Streams that store its messages">
+        <DeviceStreams account={account} device={device.id} />
       </Section>
       <Refusals account={account} device={device.id} />
     </>

@@ -224,7 +224,11 @@ final class RestoreRun {
         if (rest.features().has(StateKind.SCHEMAS) && !supported.contains(ClusterFeature.SCHEMAS)) {
             throw new RefusedException(SchemaChange.notUpgraded());
         }
-        if (rest.features().has(StateKind.MQTT_SESSIONS) && !supported.contains(rest.features().mqtt().hasUsersOrEndedSubscriptions() ? ClusterFeature.MQTT_CHANGES : ClusterFeature.MQTT)) {
+        if (rest.features().has(StateKind.MQTT_SESSIONS)
+                && !supported.contains(
+                        rest.features().mqtt().hasUsersOrEndedSubscriptions()
+                                ? ClusterFeature.MQTT_CHANGES
+                                : ClusterFeature.MQTT)) {
             throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
         }
         byte[] end = archive.end(rest, config);
