@@ -2,6 +2,7 @@
 //
 //   npm run -s terraform -- KIND FILE [--label NAME] [--ref ID=EXPRESSION]... [--import]
 //   npm run -s terraform -- all FILE  [--ref ID=EXPRESSION]... [--import]
+//   npm run -s terraform -- whole-account ID    (reads PENSTOCK_ENDPOINT with PENSTOCK_TOKEN)
 //
 // FILE is - for standard input. With "all" it holds [{"kind": "stream", "object": {...}, "label": "optional"}, ...]; objects
 // in it refer to each other. --ref puts an expression in place of an id; --import adds the import block of each.
@@ -10,8 +11,8 @@ import { fileURLToPath } from 'node:url';
 import { runnerImport } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const { module } = await runnerImport(`${root}src/terraform/render.ts`, { root, configFile: false, logLevel: 'error' });
-const { render, renderAll, TERRAFORM_KINDS } = module;
+const load = async (path) => (await runnerImport(`${root}src/${path}`, { root, configFile: false, logLevel: 'error' })).module;
+const { render, renderAll, TERRAFORM_KINDS } = await load('terraform/render.ts');
 
 function fail(text) {
   console.error(text);
@@ -20,6 +21,18 @@ function fail(text) {
 
 const [kind, file, ...rest] = process.argv.slice(2);
 if (!kind || !file) fail(`Usage: npm run -s terraform -- KIND FILE [--label NAME] [--ref ID=EXPRESSION]... [--import]\nKinds: all, ${TERRAFORM_KINDS.join(', ')}`);
+if (kind === 'whole-account') {
+  const { PENSTOCK_ENDPOINT: origin, PENSTOCK_TOKEN: token } = process.env;
+  const send = globalThis.fetch;
+  globalThis.fetch = (request) => send(request, { headers: { Authorization: `Bearer ${token}` } });
+  globalThis.window = { location: { origin } };
+  const read = async (path) => (await globalThis.fetch(`${origin}/v1/${path}`)).json();
+  const { accountAsTerraform } = await load('settings/account-terraform.ts');
+  const account = await read(`accounts/${file}`);
+  const text = await accountAsTerraform(account, await read(`projects/${account.project_id}`));
+  await new Promise((written) => process.stdout.write(text, written));
+  process.exit(0);
+}
 if (kind !== 'all' && !TERRAFORM_KINDS.includes(kind)) fail(`${kind} is no kind. Kinds: all, ${TERRAFORM_KINDS.join(', ')}`);
 
 const references = new Map();
