@@ -157,7 +157,7 @@ data "penstock_project" "r" { id = penstock_project.r.id }
 
 func TestAccThreeNodesMinReplicas(t *testing.T) {
 	t.Parallel()
-	f, _, _, with := begin(t, replicated("min_replicas = 3", "num_replicas = 1"))
+	f, _, _, with := begin(t, replicated("", "num_replicas = 1"))
 	mustHave := func(want string) {
 		t.Helper()
 		f.mustRun("apply", "-refresh-only", "-auto-approve", "-no-color")
@@ -169,10 +169,12 @@ func TestAccThreeNodesMinReplicas(t *testing.T) {
 		}
 	}
 	f.mustHaveNoChanges()
-	f.mustUpdate(with(replicated("min_replicas = 3", "num_replicas = 1\nmax_msgs = 5")), 1)
+	f.mustUpdate(with(replicated("", "num_replicas = 1\nmax_msgs = 5")), 1)
 	mustHave("3 3 1")
-	f.mustUpdate(with(replicated("min_replicas = 3", "max_msgs = 5")), 1)
-	mustHave("3 3 3")
 	f.mustUpdate(with(replicated("", "max_msgs = 5")), 1)
+	mustHave("3 3 3")
+	f.mustUpdate(with(replicated("min_replicas = 1", "max_msgs = 5")), 1)
 	mustHave("1 3 3")
+	f.mustUpdate(with(replicated("", "max_msgs = 5")), 1)
+	mustHave("3 3 3")
 }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -194,12 +196,31 @@ resource "penstock_schema_bindings" "b" {
 }
 resource "penstock_connector" "c" {
   account = penstock_account.a.id
-  name    = "to-kafka"
+  name    = "My Kafka"
   type    = "kafka_out"
   stream  = penstock_stream.plain.name
   paused  = true
   tls     = { enabled = false }
   kafka   = { bootstrap_servers = ["BROKER"], topic = "orders", key = "none" }
+}
+resource "penstock_connector" "in" {
+  account        = penstock_account.a.id
+  name           = "Köln"
+  type           = "kafka_in"
+  stream         = penstock_stream.s.name
+  paused         = true
+  subject_prefix = "bills.kafka"
+  kafka          = { bootstrap_servers = ["BROKER"], topic = "bills" }
+}
+resource "penstock_schema" "avro" {
+  account = penstock_account.a.id
+  name    = "text"
+  type    = "AVRO"
+  schema  = jsonencode("string")
+}
+resource "penstock_mqtt_settings" "q" {
+  account       = penstock_account.b.id
+  queue_discard = "new"
 }
 resource "penstock_edge_site" "e" {
   account = penstock_account.b.id
@@ -249,7 +270,17 @@ func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	f.mustRun("apply", "-auto-approve", "-no-color")
 	copied := f.copied()
 
-	taken := f.beside(copiedHCL(t, copied, true))
+	f.checkWholeAccounts()
+
+	snippets := copiedHCL(t, copied, true)
+	// Terraform would pin the MQTT queue's default size and reformat the entry's JSON. Both are real changes.
+	imports := slices.DeleteFunc(importBlock.FindAllString(snippets, -1), func(block string) bool {
+		return strings.Contains(block, "mqtt_settings") || strings.Contains(block, "kv_entry")
+	})
+	generating := f.beside(strings.Join(imports, "\n"))
+	generating.mustOnlyImport("-generate-config-out=generated.tf")
+
+	taken := f.beside(snippets)
 	if out := taken.mustRun("apply", "-auto-approve", "-no-color"); !strings.Contains(out, "to import, 0 to add, 0 to change, 0 to destroy") {
 		t.Errorf("taking over is no mere import:\n%s", out)
 	}
@@ -262,6 +293,34 @@ func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	fresh.mustRun("apply", "-auto-approve", "-no-color", "-target=penstock_export.ask")
 	fresh.mustRun("apply", "-auto-approve", "-no-color")
 	fresh.mustHaveNoChanges()
+}
+
+var importBlock = regexp.MustCompile(`(?ms)^import \{.*?^\}$`)
+
+func (f *folder) mustOnlyImport(flags ...string) {
+	f.t.Helper()
+	out, ok := f.run(append([]string{"plan", "-no-color"}, flags...)...)
+	if !ok || !strings.Contains(out, "to import, 0 to add, 0 to change, 0 to destroy") || strings.Contains(out, "changed since") {
+		f.t.Errorf("the plan does more than import:\n%s", out)
+	}
+}
+
+// checkWholeAccounts plans the console's "All of it as Terraform" for both accounts.
+func (f *folder) checkWholeAccounts() {
+	state, both := f.resources(), ""
+	for _, address := range []string{"penstock_account.a", "penstock_account.b"} {
+		exported := console(f.t, nil, "whole-account", state[address]["id"].(string))
+		f.beside(exported).mustOnlyImport()
+		both += exported
+	}
+	for _, k := range catalog.All() {
+		if k.Parent == catalog.Account && !strings.Contains(both, `resource "`+k.TypeName()+`"`) {
+			f.t.Errorf("no %s is exported", k.Name)
+		}
+	}
+	if strings.Count(both, `resource "penstock_consumer"`) != 2 || strings.Count(both, `resource "penstock_user"`) != 1 {
+		f.t.Errorf("want only the two configured consumers and the one user:\n%s", both)
+	}
 }
 
 func (f *folder) mustHaveNoChanges() {
@@ -316,7 +375,7 @@ func (f *folder) copied() []copied {
 		if err != nil {
 			f.t.Fatalf("%s: %v", name, err)
 		}
-		if strings.HasPrefix(name, "schema") {
+		if strings.HasPrefix(name, "schema") || name == "mqtt_settings" {
 			// These answers name no account, so the console adds it.
 			answer.Body["account_id"] = each.Values["account"]
 		}
@@ -338,11 +397,17 @@ func copiedHCL(t *testing.T, objects []copied, imports bool) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"run", "-s", "terraform", "--", "all", "-"}
+	args := []string{"all", "-"}
 	if imports {
 		args = append(args, "--import")
 	}
-	command := exec.Command("npm", args...)
+	return console(t, content, args...)
+}
+
+// console runs the console's export code.
+func console(t testing.TB, content []byte, args ...string) string {
+	t.Helper()
+	command := exec.Command("npm", append([]string{"run", "-s", "terraform", "--"}, args...)...)
 	command.Dir = filepath.Join("..", "..", "web-console")
 	command.Stdin = bytes.NewReader(content)
 	var complaints bytes.Buffer

@@ -51,6 +51,7 @@ var APIToken = &engine.Kind{
 	Example:  "such as acme/ci/deploy",
 	Shape:    shapeToken,
 	Validate: validateToken,
+	Hidden:   engine.Hidden{What: "The token's secret", Field: "prefix"},
 	Plan:     planToken,
 	Create:   createToken,
 	Fetch:    fetchToken,
@@ -91,6 +92,7 @@ var RoleAssignment = &engine.Kind{
 	Readable: readableAssignment,
 	Shape:    shapeAssignment,
 	Validate: validateAssignment,
+	Plan:     onlyOneWhenNew("principal", "email"),
 	Attrs: []kind.Attr{
 		id("`ra_…`"),
 		organization(),
@@ -111,7 +113,7 @@ func shapeAssignment(object api.Object) api.Object {
 }
 
 func validateAssignment(config kind.Values) []engine.Fault {
-	if (config["principal"] == nil) == (config["email"] == nil) {
+	if config["principal"] == nil && config["email"] == nil {
 		return []engine.Fault{{Attr: "principal", Text: "Set principal or email, one of them."}}
 	}
 	return nil

@@ -41,6 +41,17 @@ func amendAccount(ctx context.Context, env *engine.Env, _, state kind.Values, pa
 	return nil
 }
 
+// amendProject replaces a null min_replicas, which the API ignores, by the default.
+func amendProject(_ context.Context, _ *engine.Env, _, state kind.Values, patch api.Object) error {
+	if handsBack(patch, "min_replicas") {
+		patch["min_replicas"] = int64(1)
+		if zones, _ := state["max_replicas"].(int64); zones >= 3 {
+			patch["min_replicas"] = int64(3)
+		}
+	}
+	return nil
+}
+
 // amendImport replaces a null subject by the subject of the share.
 func amendImport(ctx context.Context, env *engine.Env, _, state kind.Values, patch api.Object) error {
 	if !handsBack(patch, "subject") {

@@ -31,7 +31,7 @@ var Budget = &engine.Kind{
 	Attrs: []kind.Attr{
 		id("`bud_…`"),
 		owner(),
-		{Name: "name", Type: kind.String, Mode: kind.Required, Normalize: oneLine, Doc: "Name"},
+		{Name: "name", Type: kind.String, Mode: kind.Required, Normalize: oneLine, Check: check.BudgetName, Doc: "Name"},
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Check: check.ID("proj"),
 			Doc: "Counts this project's share of the usage charges and restricts its accounts only. Left out: the whole organisation"},
 		{Name: "amount", Type: kind.Money, Mode: kind.Required, Doc: "For a month, before tax, in the currency that the organisation is billed in"},

@@ -95,6 +95,10 @@ func slug(doc string) kind.Attr {
 	return kind.Attr{Name: "name", Type: kind.String, Mode: kind.Required, Doc: doc, Check: check.Slug}
 }
 
+func displayName() kind.Attr {
+	return kind.Attr{Name: "name", Type: kind.String, Mode: kind.Required, Doc: "Name, unique in the account", Check: check.DisplayName, Normalize: strings.TrimSpace}
+}
+
 func metadata() kind.Attr {
 	return kind.Attr{Name: "metadata", Type: kind.Map, Mode: kind.Follow, Doc: "Free key-value pairs, kept by the broker"}
 }
@@ -139,6 +143,12 @@ func subjects(name, doc string) kind.Attr {
 func known(values kind.Values, name string) bool {
 	value, ok := values[name]
 	return ok && value != nil && !kind.IsUnknown(value)
+}
+
+// filled is like known, but false for an empty list, which a generated configuration has where a setting does not apply.
+func filled(values kind.Values, name string) bool {
+	list, isList := values[name].([]any)
+	return known(values, name) && (!isList || len(list) > 0)
 }
 
 func textOf(values kind.Values, name string) string {

@@ -30,6 +30,7 @@ var Connector = &engine.Kind{
 	CreateSchema: "ConnectorCreate", PatchSchema: "ConnectorPatch", ObjectSchema: "Connector",
 	Example:  "such as acme/prod/orders/to-kafka",
 	Validate: validateConnector,
+	Hidden:   engine.Hidden{What: "A secret or the webhook's URL", Field: "secrets_version"},
 	Plan:     planConnector,
 	Create:   createConnector,
 	Amend:    amendConnector,
@@ -37,7 +38,7 @@ var Connector = &engine.Kind{
 	Attrs: append([]kind.Attr{
 		id("`conn_…`"),
 		account(kind.Refused, "connector"),
-		slug("Name, unique in the account"),
+		displayName(),
 		{Name: "type", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: anotherConnector, Doc: "The system and the direction; `in` writes to the stream",
 			OneOf: []string{"kafka_in", "kafka_out", "rabbitmq_in", "rabbitmq_out", "webhook_out"}},
 		{Name: "stream", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: anotherConnector, Check: check.StreamName, Doc: "Name of the stream"},
@@ -145,7 +146,7 @@ func validateConnector(config kind.Values) []engine.Fault {
 	} {
 		if rule.applies && rule.required && config[rule.attr] == nil {
 			faults = append(faults, engine.Fault{Attr: rule.attr, Text: "A connector of this type needs " + rule.attr + "."})
-		} else if !rule.applies && known(config, rule.attr) {
+		} else if !rule.applies && filled(config, rule.attr) {
 			faults = append(faults, engine.Fault{Attr: rule.attr, Text: "A connector of this type takes no " + rule.attr + "."})
 		}
 	}

@@ -135,3 +135,25 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 		}
 	}
 }
+
+func TestNameRulesAreThoseOfTheDocument(t *testing.T) {
+	doc := document(t)
+	names := []string{"", "a", "7", "A", "My Kafka", "Köln", "a-b", "-a", "a-", "a_b", "a.b", "a@b", "a/b", "a*", "a>", "a:b"}
+	for _, length := range []int{63, 100, 200, 251, 255} {
+		names = append(names, strings.Repeat("a", length), strings.Repeat("a", length+1))
+	}
+	for _, k := range catalog.All() {
+		a, named := kind.Find(k.Attrs, "name")
+		if named && a.Check == nil {
+			t.Errorf("%s has no rule for its name", k.Name)
+		}
+		if a.Check == nil || len(doc.Property(k.CreateSchema, "name")) == 0 {
+			continue
+		}
+		for _, name := range names {
+			if refusal, fault := doc.Check(k.CreateSchema+"/properties/name", name), a.Check.Fault(name); (refusal == nil) != (fault == "") {
+				t.Errorf("%s %q: the API says %v, the provider %q", k.Name, name, refusal, fault)
+			}
+		}
+	}
+}

@@ -2,7 +2,10 @@ package catalog
 
 import (
 	"context"
+	"encoding/base64"
+	"encoding/json"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
@@ -34,6 +37,7 @@ var Credential = &engine.Kind{
 	Change:     rotateCredential,
 	Remove:     revokeCredential,
 	Finish:     finishCredential,
+	Warn:       warnOfRevocation,
 	Attrs: append([]kind.Attr{
 		id("`iss_…`; a rotation gives a new one"),
 		{Name: "user", Field: "user_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("usr"), Doc: "Id of the user"},
@@ -122,6 +126,17 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	return answer, nil
 }
 
+// warnOfRevocation covers the overlap of a rotation, during which the credential still works.
+func warnOfRevocation(object api.Object) []string {
+	if at := api.Text(object, "revoke_at"); at != "" {
+		return []string{"This credential was replaced by a rotation and stops working at " + at + ". Issue another before then with terraform apply -replace."}
+	}
+	if object["old_key"] == true {
+		return []string{"Its signing key was replaced, so it stops working when the rotation's overlap ends. Issue another with terraform apply -replace."}
+	}
+	return nil
+}
+
 // isVoid tells of an issue that was revoked or came to nothing.
 func isVoid(object api.Object) bool {
 	return isRevoked(object) || api.Text(object, "state") == "failed"
@@ -136,7 +151,24 @@ func fetchCredential(ctx context.Context, env *engine.Env, state kind.Values) (a
 	if err == nil && isRevoked(issuance) {
 		return nil, &api.Problem{Status: http.StatusNotFound, Code: "not_found", Detail: "The credential was revoked.", Method: http.MethodGet, Path: path}
 	}
+	if err == nil && signedWithOldKey(ctx, env, textOf(state, "jwt"), issuance) {
+		issuance["old_key"] = true
+	}
 	return issuance, err
+}
+
+// signedWithOldKey is false without a JWT, and if the owner's signing-key group cannot be read.
+func signedWithOldKey(ctx context.Context, env *engine.Env, jwt string, owner api.Object) bool {
+	parts := strings.Split(jwt, ".")
+	if len(parts) != 3 {
+		return false
+	}
+	var claims struct{ Iss string }
+	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil || claims.Iss == "" {
+		return false
+	}
+	group, err := read(ctx, env, "/v1/signing-key-groups/{signing_key_group_id}", owner)
+	return err == nil && api.Text(group, "public_key") != claims.Iss
 }
 
 func revokeCredential(ctx context.Context, env *engine.Env, state kind.Values, _ string) error {

@@ -22,7 +22,7 @@ var EdgeSite = &engine.Kind{
 	Example: "such as acme/prod/orders/cologne",
 	Attrs: append([]kind.Attr{
 		id("`edge_…`"),
-		{Name: "name", Type: kind.String, Mode: kind.Required, Doc: "Any text on one line, unique in the account"},
+		displayName(),
 		account(kind.Refused, "site"),
 		{Name: "domain", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Change: kind.Refused, Check: check.Slug,
 			Remedy: "Sources find the site by its domain. Add another site, move the server to it, then remove this one.",

@@ -17,11 +17,11 @@ import (
 func TestPlanWarnsOfADevicePasswordThatEndedOutsideTerraform(t *testing.T) {
 	password := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"jti":"OURS"}`)) + ".signature"
 	for issuance, want := range map[string]string{
-		`"jti":"OURS","state":"active"`: "",
+		`"jti":"OURS","state":"active"`:                                    "",
 		`"jti":"OURS","state":"active","revoke_at":"2030-01-01T00:00:00Z"`: "stops working at 2030-01-01",
-		`"jti":"OURS","state":"revoked"`: "no longer works",
-		`"jti":"OURS","state":"expired"`: "has expired",
-		`"jti":"OLDER","state":"active"`: "not among",
+		`"jti":"OURS","state":"revoked"`:                                   "no longer works",
+		`"jti":"OURS","state":"expired"`:                                   "has expired",
+		`"jti":"OLDER","state":"active"`:                                   "not among",
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")

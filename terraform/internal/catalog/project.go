@@ -22,6 +22,7 @@ var Project = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod",
 	Plan:    planProject,
+	Amend:   amendProject,
 	Attrs: append([]kind.Attr{
 		id("`proj_…`"),
 		slug("Name, unique in the organisation"),
@@ -29,11 +30,11 @@ var Project = &engine.Kind{
 		description(),
 		unset(oneOf("environment", "What the project is for. In a production project accounts, streams and buckets are protected from deletion unless said otherwise", "development", "production"), "development"),
 		unset(protection("the project"), false),
-		{Name: "min_replicas", Type: kind.Int, Mode: kind.Follow, Unset: int64(1), Min: 1, Max: 5,
-			Doc: "Fewest replicas of a new stream or bucket; at most `max_replicas`. The broker raises a lower number from a NATS client. An explicit `num_replicas = 1` is still allowed. The server's default is 1"},
+		{Name: "min_replicas", Type: kind.Int, Mode: kind.Follow, Unset: kind.ByServer, Min: 1, Max: 5,
+			Doc: "Fewest replicas of a new stream or bucket; at most `max_replicas`. The broker raises a lower number from a NATS client. An explicit `num_replicas = 1` is still allowed. The server's default is 3 where it has three zones, otherwise 1"},
 		{Name: "max_replicas", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Most replicas that a stream can have: the number of zones"},
 		{Name: "account_count", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Accounts in it"},
-		{Name: "default_replicas", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Replicas of a new stream or bucket in it that names no number: 3 in production where there are three zones, otherwise 1; never below `min_replicas`"},
+		{Name: "default_replicas", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Replicas of a new stream or bucket in it that names no number: `min_replicas`, and at least 3 in production where there are three zones"},
 		timeouts(),
 	}, stamps()...),
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
@@ -36,7 +37,7 @@ var schemaSettings = []struct{ attr, written, read string }{
 var Schema = &engine.Kind{
 	Name: "schema",
 	Doc: "A schema name in the account's registry. A changed text becomes a new version, and an incompatible one is a plan error. " +
-		"Versions that serializers register are not drift. Destroying it soft-deletes every version of the name; stored messages stay readable by their ids.",
+		"Every plan warns while the configured text is not the latest version. Destroying it soft-deletes every version of the name; stored messages stay readable by their ids.",
 	Collection:   registryPath + "/subjects/{name}/versions",
 	Item:         registryPath + "/subjects/{name}",
 	Parent:       Account,
@@ -48,6 +49,8 @@ var Schema = &engine.Kind{
 	Example: "such as acme/prod/orders/orders-value; write / in a name as %2F",
 	Plan:    planSchema,
 	Fetch:   fetchSchema,
+	Warn:    warnOfSchema,
+	Hidden:  engine.Hidden{What: "Its `compatibility` or `compatibility_policy`", Field: "settings"},
 	Create: func(ctx context.Context, env *engine.Env, _ *engine.Kind, plan kind.Values, _ api.Object) (*api.Answer, error) {
 		return registerSchema(ctx, env, nil, plan)
 	},
@@ -61,7 +64,8 @@ var Schema = &engine.Kind{
 	Attrs: append([]kind.Attr{
 		id("`<account>/<name>`"),
 		account(kind.Refused, "schema"),
-		{Name: "name", Field: "subject", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Doc: "The schema name, which Confluent's tools call a subject",
+		{Name: "name", Field: "subject", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Check: check.SchemaName, Normalize: strings.TrimSpace,
+			Doc:    "The schema name, which Confluent's tools call a subject",
 			Remedy: "Add another schema, move the bindings to it, then remove this one."},
 		{Name: "compatibility", Type: kind.String, Mode: kind.Optional, Doc: "The level that new versions must meet; by default the account's",
 			OneOf: []string{"NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"}},
@@ -103,9 +107,13 @@ func lookUpSchema(ctx context.Context, env *engine.Env, values kind.Values) (api
 	return found, err
 }
 
+func latestSchema(ctx context.Context, env *engine.Env, values kind.Values) (api.Object, error) {
+	return callRegistry(ctx, env, values, api.Call{Method: http.MethodGet, Path: "/subjects/{name}/versions/latest"})
+}
+
 // fetchSchema reads the state's version. After an import, or when that version was deleted, it reads the latest.
 func fetchSchema(ctx context.Context, env *engine.Env, state kind.Values) (api.Object, error) {
-	found, err := callRegistry(ctx, env, state, api.Call{Method: http.MethodGet, Path: "/subjects/{name}/versions/latest"})
+	found, err := latestSchema(ctx, env, state)
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +123,13 @@ func fetchSchema(ctx context.Context, env *engine.Env, state kind.Values) (api.O
 	imported := state["schema"] == nil
 	if !imported {
 		if own, err := lookUpSchema(ctx, env, state); err == nil {
-			found = own
+			found = with(own, "latest", found["version"])
 		} else if !api.IsGone(err) {
 			return nil, err
 		}
 	}
-	settings, err := callRegistry(ctx, env, state, api.Call{Method: http.MethodGet, Path: "/config/{name}"})
-	if err != nil && !api.IsGone(err) {
+	settings, err := settingsOf(ctx, env, state)
+	if err != nil {
 		return nil, err
 	}
 	for _, setting := range schemaSettings {
@@ -129,7 +137,29 @@ func fetchSchema(ctx context.Context, env *engine.Env, state kind.Values) (api.O
 			found[setting.attr] = settings[setting.read]
 		}
 	}
+	found["settings"] = settings
 	return found, nil
+}
+
+// settingsOf returns nil for a name without settings of its own.
+func settingsOf(ctx context.Context, env *engine.Env, values kind.Values) (api.Object, error) {
+	settings, err := callRegistry(ctx, env, values, api.Call{Method: http.MethodGet, Path: "/config/{name}"})
+	if api.IsGone(err) {
+		return nil, nil
+	}
+	return settings, err
+}
+
+func warnOfSchema(object api.Object) []string {
+	if latest := object["latest"]; latest != nil && latest != object["version"] {
+		return []string{notLatest(object["version"], latest)}
+	}
+	return nil
+}
+
+func notLatest(own, latest any) string {
+	return fmt.Sprintf("The text in `schema` is version %v, but bindings to \"latest\" enforce version %v. The registry never adds a text twice. "+
+		"To enforce this one, delete the later versions or set each binding's version to %[1]v.", own, latest)
 }
 
 func planSchema(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
@@ -144,8 +174,11 @@ func planSchema(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 		return nil
 	}
 	if own, err := lookUpSchema(ctx, env, step.Plan); err == nil {
-		step.Warnings = append(step.Warnings, fmt.Sprintf("This text is version %v already. No version is added, and the latest stays the same.", own["version"]))
-		return nil
+		latest, err := latestSchema(ctx, env, step.Plan)
+		if err == nil && latest["version"] != own["version"] {
+			step.Warnings = append(step.Warnings, notLatest(own["version"], latest["version"]))
+		}
+		return err
 	}
 	err := checkCompatibility(ctx, env, step.State, step.Plan)
 	if api.IsGone(err) {
@@ -202,6 +235,10 @@ func registerSchema(ctx context.Context, env *engine.Env, state, plan kind.Value
 			return nil, err
 		}
 	}
+	stored, err := settingsOf(ctx, env, plan)
+	if err != nil {
+		return nil, err
+	}
 	version, err := callRegistry(ctx, env, plan, api.Call{Method: http.MethodPost, Path: "/subjects/{name}/versions"})
-	return &api.Answer{Body: version}, err
+	return &api.Answer{Body: with(version, "settings", stored)}, err
 }

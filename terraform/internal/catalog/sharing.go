@@ -157,7 +157,7 @@ func shapeShare(object api.Object) api.Object {
 	return with(object, "auto_accept", object["decided_at"] == object["created_at"])
 }
 
-// onlyOneWhenNew refuses a new object that names another account in several ways. An existing object has all of them in its state, so a
+// onlyOneWhenNew refuses a new object that names another account or a member in several ways. An existing object has all of them in its state, so a
 // configuration that Terraform generates from it has them too. A changed one replaces the object, which is then planned as new.
 func onlyOneWhenNew(names ...string) func(context.Context, *engine.Env, *engine.PlanStep) error {
 	return func(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {

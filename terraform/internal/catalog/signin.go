@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -29,17 +30,19 @@ var SSO = &engine.Kind{
 	Single:       true,
 	Identity:     []string{"organization"},
 	CreateSchema: "SsoPut", PatchSchema: "SsoPut", ObjectSchema: "Sso",
+	Plan:   planSSO,
 	Create: createSSO,
 	Fetch:  fetchSSO,
 	Amend:  addClientSecret,
 	Change: changeSSO,
+	Hidden: engine.Hidden{What: "The client or its secret", Field: "etag"},
 	Attrs: []kind.Attr{
 		id("that of the organisation"),
 		owner(),
 		{Name: "issuer", Type: kind.String, Mode: kind.Required, Normalize: bareIssuer, Doc: "The provider's issuer, or the address of its discovery document"},
 		{Name: "client_id", Type: kind.String, Mode: kind.Required, Normalize: strings.TrimSpace, Doc: "Id of the client at the provider"},
-		{Name: "client_secret_wo", Field: "client_secret", Type: kind.String, Mode: kind.Required, WriteOnly: true, Sensitive: true,
-			Doc: "Secret of the client, never kept in plan or state (Terraform 1.11). It is sent when `issuer`, `client_id` or its version changes"},
+		{Name: "client_secret_wo", Field: "client_secret", Type: kind.String, Mode: kind.Optional, WriteOnly: true, Sensitive: true,
+			Doc: "Secret of the client, never kept in plan or state (Terraform 1.11). It is required, except after an import, and sent when `issuer`, `client_id` or its version changes"},
 		{Name: "client_secret_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write client_secret_wo again"},
 		{Name: "required_domain", Type: kind.String, Mode: kind.Follow, Restricts: true, Normalize: bareDomain,
 			Doc: "Admits only identities of this Google Workspace domain (the claim `hd`). A new one ends the provider's sessions"},
@@ -84,6 +87,14 @@ func bareDomain(domain string) string {
 	return strings.TrimPrefix(strings.ToLower(strings.TrimSpace(domain)), "@")
 }
 
+func planSSO(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
+	needed := step.State == nil || changes(step, "issuer") || changes(step, "client_id") || changes(step, "client_secret_wo_version")
+	if needed && step.Config["client_secret_wo"] == nil {
+		return errors.New("set client_secret_wo: a new issuer, client or version needs the secret")
+	}
+	return nil
+}
+
 // fetchSSO reports a missing provider as gone; the API answers 200 for it.
 func fetchSSO(ctx context.Context, env *engine.Env, state kind.Values) (api.Object, error) {
 	path, err := engine.Expand(ssoPath, state)
@@ -112,7 +123,9 @@ func createSSO(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.V
 
 // addClientSecret sends the secret with every change, since the API wants it for another issuer or client.
 func addClientSecret(_ context.Context, _ *engine.Env, config, _ kind.Values, patch api.Object) error {
-	patch["client_secret"] = config["client_secret_wo"]
+	if known(config, "client_secret_wo") {
+		patch["client_secret"] = config["client_secret_wo"]
+	}
 	return nil
 }
 

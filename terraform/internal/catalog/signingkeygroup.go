@@ -20,6 +20,7 @@ var SigningKeyGroup = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod/orders/services",
 	Shape:   flattenSync,
+	Hidden:  engine.Hidden{What: "The signing key", Field: "public_key"},
 	Attrs: append(append([]kind.Attr{
 		id("`skg_…`"),
 		slug("Name, unique in the account"),

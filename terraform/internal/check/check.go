@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/nats-io/nkeys"
 )
@@ -40,7 +41,11 @@ var (
 	// UserName is the name of a user.
 	UserName = Pattern{regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?$`), "Letters, digits and `._@-`, at most 63"}
 	// BucketName is the name of a KV or object bucket.
-	BucketName = Pattern{regexp.MustCompile(`^[A-Za-z0-9_-]{1,255}$`), "Letters, digits, `_` and `-`, at most 255"}
+	BucketName = Pattern{regexp.MustCompile(`^[A-Za-z0-9_-]{1,251}$`), "Letters, digits, `_` and `-`, at most 251"}
+	// DisplayName is the name of a connector or an edge site. The server trims it.
+	DisplayName = Pattern{regexp.MustCompile(`^\s*[^\s\p{Cc}]\P{Cc}{0,99}\s*$`), "Any text on one line, at most 100 characters"}
+	// BudgetName is the name of a budget. The server turns each run of white space into one space.
+	BudgetName = Pattern{regexp.MustCompile(`^\s*\S(\S|\s+){0,199}\s*$`), "Any text, at most 200 characters"}
 	// KvKey is a new key of a bucket.
 	KvKey = Pattern{regexp.MustCompile(`^[-/_=A-Za-z0-9]+(\.[-/_=A-Za-z0-9]+)*$`), "Letters, digits, `-/_=` and `.` between them"}
 	// DeviceTopic is an MQTT topic filter in a device's permissions.
@@ -67,6 +72,23 @@ func (nameRule) Describe() string {
 func (n nameRule) Fault(value string) string {
 	if value == "" || len(value) > 255 || strings.ContainsAny(value, ".*>/\\ \t\r\n\f\x00") {
 		return fmt.Sprintf("%q does not fit: %s.", value, lowerFirst(n.Describe()))
+	}
+	return ""
+}
+
+type schemaNameRule struct{}
+
+// SchemaName is a name in the schema registry.
+var SchemaName = schemaNameRule{}
+
+func (schemaNameRule) Describe() string {
+	return "At most 255 bytes, without control characters or a leading `:.`"
+}
+
+func (s schemaNameRule) Fault(value string) string {
+	name := strings.TrimSpace(value)
+	if name == "" || len(name) > 255 || strings.HasPrefix(name, ":.") || strings.ContainsFunc(name, unicode.IsControl) {
+		return fmt.Sprintf("%q does not fit: %s.", value, lowerFirst(s.Describe()))
 	}
 	return ""
 }

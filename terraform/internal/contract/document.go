@@ -219,3 +219,33 @@ func (d *Document) Enum(schema, field string) []string {
 	}
 	return out
 }
+
+// Leaves lists the paths of a schema's fields, such as "limits.connections". "*" stands for each object of a list or map.
+func (d *Document) Leaves(schema string) []string { return d.leaves("", d.Schema(schema)) }
+
+func (d *Document) leaves(path string, schema map[string]any) []string {
+	for _, word := range []string{"items", "additionalProperties"} {
+		if each := d.bare(schema[word]); each["properties"] != nil {
+			return d.leaves(path+".*", each)
+		}
+	}
+	if schema["properties"] == nil {
+		return []string{strings.TrimPrefix(path, ".")}
+	}
+	var paths []string
+	for name, field := range object(schema["properties"]) {
+		paths = append(paths, d.leaves(path+"."+name, d.bare(field))...)
+	}
+	return paths
+}
+
+// Paths lists the addresses that take a method.
+func (d *Document) Paths(method string) []string {
+	var paths []string
+	for _, op := range d.operations {
+		if op.method == method {
+			paths = append(paths, op.template)
+		}
+	}
+	return paths
+}

@@ -60,6 +60,8 @@ type Kind struct {
 	DryRun bool
 	// Example of an import id's last segment.
 	Example string
+	// Hidden lets a plan notice that a secret was replaced outside Terraform.
+	Hidden Hidden
 
 	// Validate the whole configuration; unknown values are Unknown.
 	Validate func(config kind.Values) []Fault
@@ -76,6 +78,8 @@ type Kind struct {
 	Fetch  func(ctx context.Context, env *Env, state kind.Values) (api.Object, error)
 	Change func(ctx context.Context, env *Env, k *Kind, state, plan kind.Values, patch api.Object, etag string) (*api.Answer, error)
 	Remove func(ctx context.Context, env *Env, state kind.Values, etag string) error
+	// Warn returns the warnings that every refresh gives for an object.
+	Warn func(object api.Object) []string
 	// Gone tells of an object that only its record is left, which the API still lists.
 	Gone func(object api.Object) bool
 	// Shape changes an object of the API before it is read, where its fields lie elsewhere.

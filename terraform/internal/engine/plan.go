@@ -46,6 +46,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		return
 	}
 	if state != nil {
+		r.kind.warnOfDrift(ctx, config, state, plan, req.Private, &resp.Diagnostics)
 		replace := false
 		if r.object(state, plan, &resp.Diagnostics, func(at path.Path) {
 			replace = true

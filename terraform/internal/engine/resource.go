@@ -113,6 +113,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	}
 	r.save(ctx, object, etagOf(object, answer), plan, &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
 	resp.Diagnostics.Append(r.noteConfigured(ctx, config, resp.Private)...)
+	resp.Diagnostics.Append(drift{SecretVersion: r.kind.Hidden.version(object, plan)}.store(ctx, resp.Private)...)
 }
 
 // Read refreshes the state.
@@ -152,6 +153,12 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 		return
 	}
 	values := r.kind.read(r.kind.withoutLabels(r.env, object, state), state)
+	resp.Diagnostics.Append(r.kind.noteRefresh(ctx, object, state, values, resp.Private)...)
+	if r.kind.Warn != nil {
+		for _, text := range r.kind.Warn(object) {
+			resp.Diagnostics.AddWarning(fmt.Sprintf("Note on %s %q", r.kind.TypeName(), nameOf(values)), text)
+		}
+	}
 	r.write(ctx, values, api.Text(object, "etag"), &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
 }
 
@@ -190,6 +197,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 	r.save(ctx, object, etagOf(object, answer), plan, &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
 	resp.Diagnostics.Append(r.noteConfigured(ctx, config, resp.Private)...)
+	resp.Diagnostics.Append(r.kind.noteUpdate(ctx, object, patch, state, plan, resp.Private)...)
 }
 
 // Delete removes the object, unless it is protected or would take data with it.

@@ -49,6 +49,14 @@ func TestScheduledDowngradeIsNoDriftAndDestroyCancels(t *testing.T) {
 	}
 }
 
+func TestPlanChangedOutsideIsDrift(t *testing.T) {
+	f := serve(t)
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with(subscription, "pro")},
+		{PreConfig: func() { f.AssignPlan("developer") }, Config: f.with(subscription, "pro"), PlanOnly: true, ExpectNonEmptyPlan: true},
+	}})
+}
+
 func TestPlanAssignedByStaffSurvivesCreateAndDestroy(t *testing.T) {
 	f := serve(t)
 	f.AssignPlan("unlimited")
