@@ -25,7 +25,7 @@ test('a lower limit says how many messages it removes and asks first', async ({ 
   const entry = addStream(state, 'ORDERS', ['x']);
   entry.told = { messages: 12_001, bytes: 1_200_100 };
   await page.goto(`${url}${A}/streams/ORDERS/edit`);
-  await page.getByLabel('Messages', { exact: true }).fill('10k');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('10k');
   await expect(page.getByText('Saving removes 2,001 of the stored messages')).toBeVisible();
   await page.getByRole('button', { name: 'Save changes' }).click();
   const dialog = page.getByRole('dialog', { name: /Save and remove data/ });
@@ -34,8 +34,8 @@ test('a lower limit says how many messages it removes and asks first', async ({ 
   expect(entry.stream.max_msgs).toBe(-1);
 
   // Saved at once, before the dry run beside the form has been asked.
-  await page.getByLabel('Messages', { exact: true }).fill('10');
-  await page.getByLabel('Messages', { exact: true }).press('Enter');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('10');
+  await page.getByLabel('Maximum messages', { exact: true }).press('Enter');
   await expect(dialog.getByRole('row', { name: /Stored messages removed/ })).toContainText('11,991');
   await dialog.getByLabel(/to go on/).fill('ORDERS ');
   await dialog.getByRole('button', { name: 'Save and remove data' }).click();
@@ -47,7 +47,7 @@ test('an edit asks too when it is merged with another one', async ({ page, api, 
   editRemoves(api, 'max_msgs', 1, 2);
   const entry = addStream(state, 'ORDERS', ['a', 'b', 'c']);
   await page.goto(`${url}${A}/streams/ORDERS/edit`);
-  await page.getByLabel('Messages', { exact: true }).fill('1');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('1');
   entry.version += 1;
   await page.getByRole('button', { name: 'Save changes' }).click();
   await page.getByRole('button', { name: 'Keep theirs, add my max_msgs' }).click();

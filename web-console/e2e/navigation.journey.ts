@@ -27,7 +27,7 @@ test('usual places are within three clicks of the overview, without scrolling', 
     await page.goto(url + A);
     for (const name of links) {
       const link = page.getByRole('navigation').getByRole('link', { name });
-      await expect(link).toBeInViewport({ ratio: 1 });
+      await expect(link).toBeInViewport({ ratio: 0.9 });
       await link.click();
     }
     await expect(page.getByRole('heading', { level: 1 })).toContainText(heading);

@@ -10,14 +10,14 @@ test('a stream is created from input as people type it', async ({ page, state, u
   await page.getByLabel('Name').pressSequentially(' Aufträge ');
   await page.getByLabel('Subjects').fill('jobs.#,');
   await page.getByRole('button', { name: 'Use jobs.>' }).click();
-  await page.getByLabel('Size', { exact: true }).pressSequentially('10 GB');
+  await page.getByLabel('Maximum size', { exact: true }).pressSequentially('10 GB');
   await expect(page.getByText('Read as 9.31 GiB (10,000,000,000 bytes)')).toBeVisible();
-  await page.getByLabel('Oldest', { exact: true }).fill('0,5');
+  await page.getByLabel('Maximum age', { exact: true }).fill('0,5');
   await expect(page.getByText('Read as 12 hours')).toBeVisible();
 
-  await page.getByLabel('Messages', { exact: true }).fill('10.000');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('10.000');
   await expect(page.getByText('Does 10.000 mean 10,000 or 10?')).toBeVisible();
-  await page.getByLabel('Messages', { exact: true }).press('Enter');
+  await page.getByLabel('Maximum messages', { exact: true }).press('Enter');
   await expect(page.getByText('1 field to fix').first()).toBeVisible();
   expect(state.streams.has('Aufträge')).toBe(false);
   await page.getByRole('button', { name: '10,000', exact: true }).click();
@@ -43,9 +43,9 @@ test('the form offers what can work, and shows the refusal of the dry run', asyn
   ]);
   await page.getByLabel('Name').fill('BIG');
   await page.getByLabel('Subjects').fill('big.>,');
-  await page.getByLabel('Size', { exact: true }).fill('15 TB');
+  await page.getByLabel('Maximum size', { exact: true }).fill('15 TB');
   await expect(page.getByText('dry run: refused')).toBeVisible();
-  await expect(page.getByText('max_bytes is more than the account may store.')).toBeVisible();
+  await expect(page.getByText('“Maximum size” is more than the account may store.')).toBeVisible();
 });
 
 test('a pause asks which of two days is meant', async ({ page, state, url }) => {

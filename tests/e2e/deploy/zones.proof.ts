@@ -162,7 +162,7 @@ test('a new tenant gets from sign-up to the first message', async () => {
   await ada.store('orders.eu.first', 'the first order');
   await page.reload();
   await expect(page.getByText('orders.eu.first').first()).toBeVisible();
-  await expect(page.getByText('One to spare')).toBeVisible();
+  await expect(page.locator('.commit').getByText('3/3 in sync')).toBeVisible();
   expect(await client('javascript', addresses().websocket, creds, 'ws')).toMatchObject({
     received: 'hello',
     worked: 10,

@@ -140,7 +140,7 @@ test('5. changes a stream in the console, sees its messages, and deletes it', as
   await must(url, creds, 'stream', 'add', 'DRAFTS', '--subjects', 'drafts.*', '--defaults');
   await page.goto(`${origin}/accounts/${account}/streams/DRAFTS/edit`);
   await page.getByLabel('Description').fill('Not yet ordered');
-  await page.getByLabel('Messages', { exact: true }).fill('2');
+  await page.getByLabel('Maximum messages', { exact: true }).fill('2');
   await page.getByRole('button', { name: 'Save changes' }).click();
   await expect(page.getByRole('button', { name: /More actions/ })).toBeVisible();
   expect((await info(url, 'DRAFTS')).config).toMatchObject({ description: 'Not yet ordered', max_msgs: 2, subjects: ['drafts.*'] });
@@ -298,7 +298,7 @@ test('10. the node comes back and catches up', async () => {
     expect(cluster.replicas.map((replica) => replica.current)).toEqual([true, true]);
   }).toPass({ timeout: 90_000 });
   await page.goto(`${addresses().console}/accounts/${account}/streams/ORDERS`);
-  await expect(page.getByText('One to spare')).toBeVisible();
+  await expect(page.locator('.commit').getByText('3/3 in sync')).toBeVisible();
   await page.goto('about:blank');
 
   // As the leader, the restarted node serves its own copy.

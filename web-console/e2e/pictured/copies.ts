@@ -21,7 +21,7 @@ export const COPIES: readonly Shot[] = [
     before: failures,
     act: async (page) => {
       await opens('Redrive all')(page);
-      await page.getByLabel('Messages a second').fill('5');
+      await page.getByLabel('Messages per second').fill('5');
       await page.getByText('2 s or more').waitFor();
     },
   },
@@ -31,7 +31,7 @@ export const COPIES: readonly Shot[] = [
     before: failures,
     act: async (page) => {
       await opens('Redrive all')(page);
-      await page.getByLabel('Messages a second').fill('8');
+      await page.getByLabel('Messages per second').fill('8');
       await page.getByRole('button', { name: 'Redrive 12 messages' }).click();
       await page.getByRole('progressbar').waitFor();
     },

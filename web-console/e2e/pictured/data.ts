@@ -40,26 +40,26 @@ export const DATA: readonly Shot[] = [
     await page.getByLabel('Name').fill('CUSTOMS_EVENTS');
     await page.getByLabel('Description').fill('Declarations and rulings from the customs gateway');
     await page.getByLabel('Subjects').fill('customs.event.>,customs.decl.*,');
-    await page.getByLabel('Oldest', { exact: true }).fill('30');
-    await page.getByLabel('Size', { exact: true }).fill('5');
+    await page.getByLabel('Maximum age', { exact: true }).fill('30');
+    await page.getByLabel('Maximum size', { exact: true }).fill('5');
     await page.getByRole('tab', { name: 'nats CLI' }).click();
   } },
   { name: 'stream-edit', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
-    await page.getByLabel('Size', { exact: true }).fill('25');
+    await page.getByLabel('Maximum size', { exact: true }).fill('25');
   } },
   { name: 'stream-typed', path: `${A}/streams/~new`, act: async (page) => {
     await page.getByLabel('Name').fill('Aufträge');
     await page.getByLabel('Subjects').fill('jobs.>;tasks.*,');
-    await page.getByLabel('Oldest', { exact: true }).fill('1 week');
-    await page.getByLabel('Size', { exact: true }).fill('1,5');
-    await page.getByLabel('Messages', { exact: true }).fill('10.000');
+    await page.getByLabel('Maximum age', { exact: true }).fill('1 week');
+    await page.getByLabel('Maximum size', { exact: true }).fill('1,5');
+    await page.getByLabel('Maximum messages', { exact: true }).fill('10.000');
   } },
   { name: 'stream-edit-removes', before: (api) => editRemoves(api, 'max_msgs', 10_000, 25_400_907), path: `${A}/streams/ORDERS/edit`, act: async (page) => {
-    await page.getByLabel('Messages', { exact: true }).fill('10k');
+    await page.getByLabel('Maximum messages', { exact: true }).fill('10k');
     await page.getByText('Saving removes').waitFor();
   } },
   { name: 'stream-edit-confirm', before: (api) => editRemoves(api, 'max_msgs', 10_000, 25_400_907), path: `${A}/streams/ORDERS/edit`, act: async (page) => {
-    await page.getByLabel('Messages', { exact: true }).fill('10k');
+    await page.getByLabel('Maximum messages', { exact: true }).fill('10k');
     await opens('Save changes')(page);
   } },
   { name: 'consumer-pause-until', path: `${A}/streams/ORDERS/consumers/fulfilment`, act: async (page) => {
@@ -68,8 +68,8 @@ export const DATA: readonly Shot[] = [
     await page.getByLabel('Time', { exact: true }).fill('02.01.2127 09:00');
   } },
   { name: 'stream-conflict', path: `${A}/streams/ORDERS/edit`, act: async (page, api) => {
-    await page.getByLabel('Size', { exact: true }).fill('25');
-    await page.getByLabel('Oldest', { exact: true }).fill('14');
+    await page.getByLabel('Maximum size', { exact: true }).fill('25');
+    await page.getByLabel('Maximum age', { exact: true }).fill('14');
     const entry = api.state.streams.get('ORDERS');
     if (entry) {
       entry.stream.max_bytes = 30_000_000_000;
@@ -83,10 +83,10 @@ export const DATA: readonly Shot[] = [
   { name: 'consumer-create', path: `${A}/streams/ORDERS/consumers/~new`, act: async (page) => {
     await page.getByLabel('Name').fill('invoice-worker');
     await page.getByLabel('Only subjects').fill('orders.*.paid,');
-    await page.getByLabel('Deliver at most').fill('5');
+    await page.getByLabel('Maximum deliveries').fill('5');
   } },
   { name: 'consumer-edit', path: `${A}/streams/ORDERS/consumers/billing-worker/edit`, act: async (page) => {
-    await page.getByLabel('Unacknowledged at once').fill('2500');
+    await page.getByLabel('Maximum pending acks').fill('2500');
   } },
   { name: 'consumer-pause', path: `${A}/streams/ORDERS/consumers/fulfilment`, act: async (page) => {
     await page.getByRole('button', { name: 'Pause' }).click();
@@ -147,7 +147,7 @@ export const DATA: readonly Shot[] = [
   { name: 'stream-create-errors', path: `${A}/streams/~new`, act: async (page) => {
     await page.getByLabel('Name').fill('ORDERS');
     await page.getByLabel('Subjects').fill('orders..x,');
-    await page.getByLabel('Oldest', { exact: true }).fill('soon');
+    await page.getByLabel('Maximum age', { exact: true }).fill('soon');
     await page.getByRole('button', { name: 'Create stream' }).hover();
   } },
   { name: 'consumer-paused', path: `${A}/streams/ORDERS/consumers/nightly-export` },

@@ -1,3 +1,4 @@
+import { refusalWords } from './refusal-words';
 import type { Problem } from './types';
 
 /** An answer of the API that is not a success, or no answer at all. */
@@ -27,7 +28,7 @@ export class ApiError extends Error {
   /** Reason by field path, for forms. */
   get fieldReasons(): Record<string, string> {
     const reasons: Record<string, string> = {};
-    for (const entry of this.problem?.invalid_parameters ?? []) reasons[entry.field] = entry.reason;
+    for (const entry of this.problem?.invalid_parameters ?? []) reasons[entry.field] = refusalWords(entry.reason);
     return reasons;
   }
 
@@ -38,7 +39,7 @@ export class ApiError extends Error {
       `request ${this.requestId ?? 'none: the request got no answer'}`,
       `time ${this.at.toISOString()}`,
       `status ${this.status}`,
-      this.message,
+      this.problem?.detail ?? this.message,
     ].join('\n');
   }
 }
@@ -47,7 +48,7 @@ export function fromProblem(status: number, problem: Partial<Problem> | null, re
   return new ApiError(
     status,
     problem?.code ?? `http_${status}`,
-    problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`,
+    refusalWords(problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`),
     problem?.request_id ?? requestId,
     new Date(),
     problem?.retryable ?? status >= 500,

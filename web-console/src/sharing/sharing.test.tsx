@@ -30,7 +30,7 @@ it('refuses a place in the subject that is no wildcard', async () => {
   await user.type(within(dialog).getByLabelText('Name'), 'tracking');
   await user.type(within(dialog).getByLabelText('Subject'), 'track.eu');
   await user.click(within(dialog).getByText('Account in the subject, latency, visibility'));
-  await user.type(within(dialog).getByLabelText(/Place of the importer/), '2');
+  await user.type(within(dialog).getByLabelText(/Account token position/), '2');
   expect(within(dialog).getByText(/Token 2 of track.eu is eu; it has to be \*/)).toBeTruthy();
   await user.click(within(dialog).getByRole('button', { name: 'Create export' }));
   expect(api.calls.some((call) => call.startsWith('POST'))).toBe(false);
