@@ -337,6 +337,8 @@ class PooledLimitsTest {
                         .at("/error/description")
                         .asText())
                 .contains("3 replicas need 10 MiB, and at most 9.99 MiB of");
+        assertThat(cluster.create("B", 3, "\"max_bytes\":" + (5 << 20)).toString())
+                .contains("need 15 MiB, and at most 9.99 MiB of");
         create("B", 3, "");
         assertThat(cluster.create("C", 3, "").at("/error/description").asText())
                 .startsWith("maximum number of streams reached: the account's limit is 2; delete a stream");

@@ -82,7 +82,9 @@ public final class ClusterChanges {
             StreamConfig before = existing == null ? null : machine.state().desired(existing);
             StreamConfig config = StreamAdmission.forCreate(account, before, request);
             if (existing == null) {
-                MetadataChecks.check(machine, account, config, null);
+                if (!admits(change, config, null)) {
+                    return;
+                }
                 GroupPlacer.Found found = placer.find(
                         account.context().isMetering()
                                 ? config.toBuilder().maxBytes(-1).build()
@@ -96,6 +98,35 @@ public final class ClusterChanges {
                 showUnchanged(change, name);
             }
         });
+    }
+
+    /** The metadata knows only reservations, so a refusal for lack of room first counts what is left of the pool. */
+    private boolean admits(StreamChange change, StreamConfig config, StreamConfig before) {
+        HostedAccount account = change.call().account();
+        try {
+            MetadataChecks.check(machine, account, config, before);
+            return true;
+        } catch (JsException refused) {
+            int code = refused.error().errCode();
+            JetStreamLimits limits = account.limits();
+            boolean noRoom = code == JsError.STORAGE_RESOURCES_EXCEEDED.code()
+                    || code == JsError.MEMORY_RESOURCES_EXCEEDED.code();
+            QuotaKey key = noRoom ? QuotaKey.bytes(limits, config) : null;
+            if (key == null || key.limit(limits) < 0 || config.reservedBytes() == 0) {
+                throw refused;
+            }
+            account.quotas()
+                    .count(
+                            key,
+                            count -> change.on(hosts.control(), _ -> {
+                                long own = before == null
+                                        ? 0
+                                        : key.count(before, count.streams().getOrDefault(config.name(), 0L));
+                                throw new JsException(LimitErrors.bytes(
+                                        limits, config, key.count(config, 0), key.limit(limits) - count.used() + own));
+                            }));
+            return false;
+        }
     }
 
     private void set(
@@ -126,7 +157,9 @@ public final class ClusterChanges {
             StreamAssignment existing = existing(call, name);
             StreamConfig before = machine.state().desired(existing);
             StreamConfig config = StreamAdmission.forUpdate(call, before, request);
-            MetadataChecks.check(machine, call.account(), config, before);
+            if (!admits(change, config, before)) {
+                return;
+            }
             LongConsumer place = bytes -> {
                 if (!existing.equals(machine.state().stream(existing.account(), name))) {
                     change.end();
