@@ -66,7 +66,7 @@ it("leads from the arithmetic of a limit to the account's form, and from its ref
 it('prices a full stream with its replicas', async () => {
   const { api, user } = renderApp(`${A}/streams/~new`, freightState());
   sixtyGbCost(api);
-  await user.click(await screen.findByLabelText('Size'));
+  await user.click(await screen.findByLabelText('Maximum size'));
   await user.paste('20 GB');
   await screen.findByText('$15.00');
   expect(rowOf(screen.getByText("Reserves of the account's storage"))[1]).toBe('55.87 GiB18.62 GiB × 3 replicas');

@@ -68,7 +68,7 @@ it('puts a new key only where none is', async () => {
 it('edits a bucket in place, with fixed fields locked', async () => {
   const { state, router, user } = renderApp(`${A}/kv/settings/edit`, freightState());
   const history = await screen.findByLabelText('History per key');
-  expect(screen.getByLabelText<HTMLInputElement>('Medium').readOnly).toBe(true);
+  expect(screen.getByLabelText<HTMLInputElement>('Storage type').readOnly).toBe(true);
   await user.clear(history);
   await user.type(history, '20');
   await user.click(screen.getByRole('button', { name: 'Save changes' }));
@@ -80,7 +80,7 @@ it('lists objects with their size and deletes one after its name is typed', asyn
   const { state, user } = renderApp(`${A}/objects/labels`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Delete templates/pallet.svg' }));
   const dialog = await screen.findByRole('dialog');
-  expect(dialog.textContent).toContain('1.14 MiB');
+  expect(dialog.textContent).toContain('1.18 MiB');
   await user.type(within(dialog).getByLabelText(/to go on/), 'templates/pallet.svg');
   await user.click(within(dialog).getByRole('button', { name: 'Delete object' }));
   await expect.poll(() => state.access.objects.get('labels')?.items.length).toBe(2);

@@ -19,7 +19,7 @@ it('has the server filter and sort consumers as the address says', async () => {
   const table = within(await screen.findByRole('table', { name: 'Consumers of all streams' }));
   expect(table.getByRole('link', { name: 'nightly-export' })).toBeTruthy();
   expect(table.queryByRole('link', { name: 'fulfilment' })).toBeNull();
-  await user.click(table.getByRole('button', { name: 'In time' }));
+  await user.click(table.getByRole('button', { name: 'Time lag' }));
   await expect.poll(() => api.calls.some((call) => call.includes('sort=-lag_seconds'))).toBe(true);
   expect(router.state.location.search).toEqual({ view: 'held', sort: '-lag_seconds' });
   expect(api.calls.join()).not.toContain('no_such_column');

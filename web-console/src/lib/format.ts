@@ -52,8 +52,6 @@ export function bytesOf(used: Count | bigint, limit: Count | bigint): string {
   return `${bytes(used)} of ${bytes(limit)}`;
 }
 
-export const bytesLike: (value: Count | bigint, like: Count | bigint) => string = bytes;
-
 /** Every byte, for the tooltip beside a rounded size. */
 export function exactBytes(value: Count | bigint): string {
   return `${count(value)} bytes`;

@@ -58,6 +58,6 @@ it('lists the stream of a bucket apart from the others', async () => {
   expect(await screen.findByRole('link', { name: 'KV_STORE' })).toBeTruthy();
   expect(screen.queryByRole('link', { name: 'KV_flags' })).toBeNull();
   expect(await screen.findByRole('link', { name: /^Streams ?1$/ })).toBeTruthy();
-  await user.click(screen.getByRole('button', { name: 'Of buckets 1' }));
+  await user.click(screen.getByRole('button', { name: 'Bucket streams 1' }));
   expect(await screen.findByRole('link', { name: 'KV_flags' })).toBeTruthy();
 });

@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { asApiError } from '../api/error';
 import { useDenied } from '../frame/permissions';
@@ -27,7 +28,15 @@ export function Schedules({ account, stream }: { account: string; stream?: strin
       header: 'Schedule',
       cell: (row) => (
         <div className="two-lines">
-          {stream ? null : <span className="mono break wrap-words">{row.stream}</span>}
+          {stream ? null : (
+            <Link
+              className="resource break wrap-words"
+              to="/accounts/$account/streams/$stream"
+              params={{ account, stream: row.stream }}
+            >
+              {row.stream}
+            </Link>
+          )}
           <span className="wrap-words">
             {intervalWords(row.every)}, keeps {row.keep}
           </span>

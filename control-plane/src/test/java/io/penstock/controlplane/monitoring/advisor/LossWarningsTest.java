@@ -51,7 +51,7 @@ class LossWarningsTest {
         assertThat(check(account(600, stream(full.formatted("old"), "", later))))
                 .contains("max_msgs reaches this consumer in about 20 minutes");
         assertThat(check(account(601, stream(full.formatted("new"), "", later))))
-                .isEmpty();
+                .isEqualTo("Full: publishing is refused.");
     }
 
     @Test
