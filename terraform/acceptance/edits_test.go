@@ -52,6 +52,8 @@ resource "penstock_stream" "s" {
   account   = penstock_account.x.id
   name      = "S"
   max_bytes = "SIZE"
+
+  num_replicas = 1
 }`, "SIZE", size)
 	}
 	f, _, _, with := begin(t, config("1MiB"))

@@ -56,7 +56,10 @@ func recordedAPI(t *testing.T, release string) *httptest.Server {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer, ok := answers[r.Method+" "+strings.ReplaceAll(r.URL.EscapedPath(), "%2A", "*")]
 		if !ok {
-			t.Errorf("%s %s is not recorded", r.Method, r.URL)
+			// Released providers did not check a device's password. Without this list, the plan only warns.
+			if !strings.HasSuffix(r.URL.Path, "/issuances") {
+				t.Errorf("%s %s is not recorded", r.Method, r.URL)
+			}
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}

@@ -159,16 +159,25 @@ func fetchCredential(ctx context.Context, env *engine.Env, state kind.Values) (a
 
 // signedWithOldKey is false without a JWT, and if the owner's signing-key group cannot be read.
 func signedWithOldKey(ctx context.Context, env *engine.Env, jwt string, owner api.Object) bool {
-	parts := strings.Split(jwt, ".")
-	if len(parts) != 3 {
-		return false
-	}
-	var claims struct{ Iss string }
-	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil || claims.Iss == "" {
+	issuer := jwtClaim(jwt, "iss")
+	if issuer == "" {
 		return false
 	}
 	group, err := read(ctx, env, "/v1/signing-key-groups/{signing_key_group_id}", owner)
-	return err == nil && api.Text(group, "public_key") != claims.Iss
+	return err == nil && api.Text(group, "public_key") != issuer
+}
+
+// jwtClaim returns "" for text that is no JWT.
+func jwtClaim(jwt, name string) string {
+	parts := strings.Split(jwt, ".")
+	if len(parts) != 3 {
+		return ""
+	}
+	var claims api.Object
+	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil {
+		return ""
+	}
+	return api.Text(claims, name)
 }
 
 func revokeCredential(ctx context.Context, env *engine.Env, state kind.Values, _ string) error {

@@ -148,6 +148,9 @@ func plannedAfter(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind,
 			state[each.Name] = nil
 		}
 	}
+	if k == catalog.SSO {
+		config["client_secret_wo"] = "secret"
+	}
 	state["deletion_protection"] = nil
 	if _, ok := kind.Find(k.Attrs, "deletion_protection"); !ok {
 		delete(state, "deletion_protection")

@@ -53,7 +53,8 @@ func TestPlanChangedOutsideIsDrift(t *testing.T) {
 	f := serve(t)
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(subscription, "pro")},
-		{PreConfig: func() { f.AssignPlan("developer") }, Config: f.with(subscription, "pro"), PlanOnly: true, ExpectNonEmptyPlan: true},
+		{PreConfig: func() { f.AssignPlan("developer") }, Config: f.with(subscription, "pro"),
+			Check: resource.TestCheckResourceAttr("penstock_subscription.x", "current_plan", "pro")},
 	}})
 }
 

@@ -44,7 +44,7 @@ async function gather(account: Account, project: Project): Promise<Item[]> {
   // Devices and edge sites own their users, connectors their consumers, and a failover mirror its standby copies.
   const ownedUsers = new Set([...devices.map((device) => device.id), ...sites.map((site) => site.user_id)]);
   const ownedConsumers = new Set(connectors.map((connector) => `connector-${connector.id}`));
-  const exported = (consumer: Consumer & { standby?: boolean }) =>
+  const exported = (consumer: Consumer) =>
     consumer.durable_name && !consumer.standby && !ownedConsumers.has(consumer.name);
   const buckets = new Set([...kv, ...objects].map((bucket) => bucket.stream_name));
   const own = streams.filter((stream) => !buckets.has(stream.name));
