@@ -23,7 +23,7 @@ export async function signUp(page: Page, who: Person, way: 'code' | 'link'): Pro
   await page.goto(`${addresses().console}/signup`);
   await page.getByLabel('Work e-mail').fill(who.email);
   await page.getByLabel('Organisation').fill(who.organisation);
-  await page.getByRole('button', { name: 'Create account' }).click();
+  await page.locator('button[type=submit]').click();
   await expect(page.getByRole('heading', { name: 'Check your mail' })).toBeVisible();
   if (way === 'code') {
     await page.getByLabel('Six-digit code').fill(await codeTo(who.email));
