@@ -77,6 +77,29 @@ PlanList:
   properties:
     data: {type: array, items: {$ref: '#/components/schemas/Plan'}}
 
+PlanEstimateLine:
+  type: object
+  required: [meter, amount, over_limit]
+  properties:
+    meter: {$ref: '#/components/schemas/Meter'}
+    amount: {type: integer, description: For use beyond the allowance. In the minor unit of the currency., format: int64}
+    over_limit: {type: boolean, description: The plan does not allow this much.}
+
+PlanEstimate:
+  type: object
+  required: [plan, currency, total, lines]
+  properties:
+    plan: {type: string, description: Key of the plan.}
+    currency: {$ref: '#/components/schemas/Currency'}
+    total: {type: integer, description: The monthly fee and the lines. In the minor unit of the currency., format: int64}
+    lines: {type: array, items: {$ref: '#/components/schemas/PlanEstimateLine'}}
+
+PlanEstimateList:
+  type: object
+  required: [data]
+  properties:
+    data: {type: array, items: {$ref: '#/components/schemas/PlanEstimate'}}
+
 Excess:
   type: object
   description: A limit of the new plan that the organisation is over.
@@ -116,6 +139,13 @@ PreviewLine:
     description: {type: string}
     amount: {type: integer, description: In the minor unit of the currency., format: int64}
 
+ProratedAllowance:
+  type: object
+  required: [meter, included]
+  properties:
+    meter: {$ref: '#/components/schemas/Meter'}
+    included: {type: string, description: 'In the `unit` of the plan''s meter.', pattern: '^-?[0-9]+(\.[0-9]+)?$'}
+
 SubscriptionPreview:
   type: object
   required: [plan, kind, effective_at, currency, lines, subtotal, tax, credits_applied, total, feasible, excess, blockers]
@@ -132,6 +162,8 @@ SubscriptionPreview:
     total: {type: integer, description: In the minor unit of the currency., format: int64}
     account_limits: {type: array, description: 'How the limits of the accounts that the caller may see would change, by their present
         use.', items: {$ref: '#/components/schemas/AccountLimitChange'}}
+    billed_later: {type: boolean, description: 'The total is below the minimum charge, so it goes on the next monthly invoice.'}
+    allowances: {type: array, description: What an upgrade includes for the rest of this month., items: {$ref: '#/components/schemas/ProratedAllowance'}}
     feasible: {type: boolean}
     excess: {type: array, items: {$ref: '#/components/schemas/Excess'}}
     blockers: {type: array, description: 'What prevents the change, as sentences for the user.', items: {type: string}}

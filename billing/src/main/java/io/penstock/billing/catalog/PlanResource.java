@@ -1,14 +1,11 @@
 package io.penstock.billing.catalog;
 
 import io.penstock.billing.web.Page;
-import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import java.util.Locale;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** The newest version of each plan. */
@@ -36,13 +33,7 @@ public class PlanResource {
 
     private Page<PlanView> plans(String asked, Predicate<PlanVersion> shown) {
         PriceBook book = catalog.current();
-        Set<String> offered = book.currencies().keySet();
-        String currency = asked == null || asked.isBlank()
-                ? offered.iterator().next()
-                : asked.strip().toUpperCase(Locale.ROOT);
-        if (!offered.contains(currency)) {
-            throw ProblemException.invalid("currency", "one of " + String.join(", ", offered));
-        }
+        String currency = book.currency(asked);
         return new Page<>(
                 book.offers().stream()
                         .filter(shown)

@@ -1,9 +1,12 @@
 package io.penstock.billing.catalog;
 
+import io.penstock.support.problem.ProblemException;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The content of a valid catalogue file.
@@ -68,5 +71,17 @@ public record PriceBook(
     /** A currency that the catalogue does not list has no minimum charge, and every credit in it needs approval. */
     public CurrencyTerms terms(String currency) {
         return currencies.getOrDefault(currency, new CurrencyTerms(0, 0));
+    }
+
+    /** The currency that a caller asked for, or the first one if none is named. */
+    public String currency(String asked) {
+        Set<String> offered = currencies.keySet();
+        String currency = asked == null || asked.isBlank()
+                ? offered.iterator().next()
+                : asked.strip().toUpperCase(Locale.ROOT);
+        if (!offered.contains(currency)) {
+            throw ProblemException.invalid("currency", "one of " + String.join(", ", offered));
+        }
+        return currency;
     }
 }

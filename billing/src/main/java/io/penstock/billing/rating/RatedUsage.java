@@ -87,7 +87,7 @@ public record RatedUsage(
                 currency);
     }
 
-    private MeterTerms terms() {
+    public MeterTerms terms() {
         return phase.plan().meters().getOrDefault(item.meter(), UNMETERED);
     }
 

@@ -5,7 +5,6 @@ import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.catalog.PlanView;
 import io.penstock.billing.catalog.PricedMeter;
-import io.penstock.billing.money.Money;
 import java.math.BigDecimal;
 
 /** What keeping a number of bytes for a whole month costs on a plan, before tax. */
@@ -45,17 +44,13 @@ public record StorageEstimate(
                 currency,
                 PlanView.decimal(quantity),
                 PlanView.decimal(terms.included()),
-                price(terms, currency, quantity.subtract(terms.included())),
-                price(terms, currency, quantity),
+                UsagePrice.ofMonth(terms, currency, quantity.subtract(terms.included())),
+                UsagePrice.ofMonth(terms, currency, quantity),
                 terms.priced(),
                 archive);
     }
 
     private Archive asArchive() {
         return new Archive(currency, gbMonths, includedGbMonths, amount, amountWithoutAllowance, priced);
-    }
-
-    private static long price(MeterTerms terms, String currency, BigDecimal excess) {
-        return Money.round(UsagePrice.of(terms, currency, excess, BigDecimal.ONE, BigDecimal.ONE), currency);
     }
 }

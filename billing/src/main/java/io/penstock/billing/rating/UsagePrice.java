@@ -2,6 +2,7 @@ package io.penstock.billing.rating;
 
 import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.catalog.MeterTerms.Tier;
+import io.penstock.billing.money.Money;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
@@ -33,6 +34,11 @@ final class UsagePrice {
                         .multiply(firstPrice)
                         .multiply(denominator);
         };
+    }
+
+    /** The price in minor units of {@code excess} units in a whole month. */
+    static long ofMonth(MeterTerms terms, String currency, BigDecimal excess) {
+        return Money.round(of(terms, currency, excess, BigDecimal.ONE, BigDecimal.ONE), currency);
     }
 
     private static BigDecimal graduated(MeterTerms terms, String currency, BigDecimal excess, BigDecimal share) {

@@ -29,6 +29,7 @@ public class PlanChanges {
     private final Quotes quotes;
     private final Issuer issuer;
     private final Payments payments;
+    private final PlanMail mail;
 
     PlanChanges(
             Transactions transactions,
@@ -38,7 +39,8 @@ public class PlanChanges {
             PlanSchedule schedule,
             Quotes quotes,
             Issuer issuer,
-            Payments payments) {
+            Payments payments,
+            PlanMail mail) {
         this.transactions = transactions;
         this.catalog = catalog;
         this.customers = customers;
@@ -47,6 +49,7 @@ public class PlanChanges {
         this.quotes = quotes;
         this.issuer = issuer;
         this.payments = payments;
+        this.mail = mail;
     }
 
     /**
@@ -62,10 +65,14 @@ public class PlanChanges {
         if (customer.closed) {
             throw ProblemException.conflict("The organisation is closed.");
         }
+        long revision = row.revision;
         if (plan.equals(subscriptions.plan(row)) && row.trialEndsAt == null) {
             schedule.withdraw(row, now);
         } else {
             subscriptions.start(customer, row, plan, now, null);
+        }
+        if (row.revision != revision) {
+            mail.assigned(customer, row, plan);
         }
     }
 
@@ -129,6 +136,7 @@ public class PlanChanges {
         Customer customer = customers.get(orgId);
         SubscriptionRow row = subscriptions.row(orgId);
         PlanVersion target = quote.target();
+        long revision = row.revision;
         switch (quote.action()) {
             case KEEP -> schedule.withdraw(row, now);
             case DOWNGRADE -> schedule.schedule(customer, row, target, now);
@@ -137,6 +145,11 @@ public class PlanChanges {
                 schedule.schedule(customer, row, catalog.current().defaultVersion(), now);
             }
             case UPGRADE, UPGRADE_BILLED_LATER -> subscriptions.start(customer, row, target, now, null);
+        }
+        // A downgrade that was due at once has had its mail from the schedule.
+        boolean mailed = quote.action() == Quote.Action.DOWNGRADE && row.scheduledPlan == null;
+        if (row.revision != revision && !mailed) {
+            mail.chosen(customer, row, quote);
         }
         if (quote.action() != Quote.Action.UPGRADE) {
             return Optional.empty();

@@ -11,7 +11,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/** Mails about changes of plan that happen while nobody is watching. A closed organisation gets none. */
+/** Mails about changes of plan. A closed organisation gets none. */
 @Singleton
 class PlanMail {
     private final Notices notices;
@@ -27,6 +27,42 @@ class PlanMail {
                 "Your plan is now " + plan.name(),
                 customer.name + " has changed to the " + plan.name() + " plan, as scheduled. Nothing was deleted."
                         + " Account limits above the plan's are lowered to fit it.");
+    }
+
+    void assigned(Customer customer, SubscriptionRow row, PlanVersion plan) {
+        send(
+                customer,
+                "plan-changed-" + row.revision,
+                "Your plan is now " + plan.name(),
+                "Our staff have put " + customer.name + " on the " + plan.name() + " plan." + fee(customer, plan));
+    }
+
+    /** Confirms a tenant's choice. Tenants can repeat that at will, so the daily bound applies. */
+    void chosen(Customer customer, SubscriptionRow row, Quote quote) {
+        String plan = quote.target().name();
+        String subject = switch (quote.action()) {
+            case KEEP -> "You stay on " + plan;
+            case START_TRIAL -> "Your " + plan + " trial has started";
+            case UPGRADE, UPGRADE_BILLED_LATER -> "Your plan is now " + plan;
+            case DOWNGRADE -> "Your plan changes to " + plan + " on " + day(quote.effectiveAt());
+        };
+        String detail = switch (quote.action()) {
+            case KEEP -> "The scheduled change is withdrawn.";
+            case START_TRIAL ->
+                "The trial is free and ends on " + day(row.trialEndsAt)
+                        + ". You pay only if you choose the plan again.";
+            case UPGRADE -> "This month's fee and included usage are prorated. The invoice comes in a separate mail.";
+            case UPGRADE_BILLED_LATER ->
+                "This month's fee and included usage are prorated. No invoice comes now:"
+                        + " the amount is below the minimum charge and goes on the next monthly invoice.";
+            case DOWNGRADE ->
+                "The present plan holds until " + day(quote.effectiveAt())
+                        + ", and you can withdraw the change until then.";
+        };
+        String text =
+                customer.name + " has chosen the " + plan + " plan." + fee(customer, quote.target()) + "\n" + detail;
+        notices.sendOptional(
+                customer.orgId, "plan-chosen-" + row.revision, subject, withLink(customer, text), List.of());
     }
 
     /** At most one a week. */
@@ -68,9 +104,16 @@ class PlanMail {
 
     private void send(Customer customer, String key, String subject, String text) {
         if (!customer.closed) {
-            String link = notices.link("/orgs/" + customer.orgId + "/billing/plan");
-            notices.send(customer.orgId, key, subject, text + "\n\n" + link + "\n");
+            notices.send(customer.orgId, key, subject, withLink(customer, text));
         }
+    }
+
+    private String withLink(Customer customer, String text) {
+        return text + "\n\n" + notices.link("/orgs/" + customer.orgId + "/billing/plan") + "\n";
+    }
+
+    private static String fee(Customer customer, PlanVersion plan) {
+        return " Its monthly fee is " + Money.format(plan.price(customer.currency), customer.currency) + " before tax.";
     }
 
     private static LocalDate day(Instant time) {

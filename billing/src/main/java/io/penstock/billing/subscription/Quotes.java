@@ -2,7 +2,9 @@ package io.penstock.billing.subscription;
 
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.catalog.PlanView;
 import io.penstock.billing.catalog.PriceBook;
+import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.invoice.Draft;
 import io.penstock.billing.invoice.InvoiceView;
@@ -11,10 +13,12 @@ import io.penstock.billing.invoice.Issuer;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.Charge;
 import io.penstock.billing.rating.Fees;
+import io.penstock.billing.rating.RatedUsage;
 import io.penstock.billing.rating.Timeline;
 import io.penstock.billing.subscription.Quote.Action;
 import io.penstock.billing.tax.Tax;
 import io.penstock.billing.tax.TaxRates;
+import io.penstock.billing.usage.Usage;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
@@ -37,6 +41,8 @@ class Quotes {
     private final Invoices invoices;
     private final TaxRates taxRates;
     private final FirstPurchase firstPurchase;
+
+    record Allowance(String meter, String included) {}
 
     Quotes(
             Catalog catalog,
@@ -106,6 +112,21 @@ class Quotes {
         return chargeable(customer, charges)
                 ? new Quote(Action.UPGRADE, target, now, issuer.draft(customer, charges, now), excess, refusals)
                 : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain(customer, charges), excess, refusals);
+    }
+
+    /** What an upgrade includes for the rest of the month. Connections and caps are not prorated, and are left out. */
+    List<Allowance> allowances(Customer customer, Quote quote) {
+        if (quote.action() != Quote.Action.UPGRADE && quote.action() != Quote.Action.UPGRADE_BILLED_LATER) {
+            return List.of();
+        }
+        Timeline timeline =
+                subscriptions.timeline(customer.orgId).changedTo(quote.target(), false, quote.effectiveAt());
+        BillingPeriod month = BillingPeriod.of(quote.effectiveAt());
+        return RatedUsage.of(timeline, timeline.present(), month, customer.currency, _ -> Usage.NONE).stream()
+                .filter(use -> use.item().meter() != PricedMeter.CONNECTIONS
+                        && use.terms().priced())
+                .map(use -> new Allowance(use.item().meter().key(), PlanView.decimal(use.included())))
+                .toList();
     }
 
     private Draft plain(Customer customer, List<Charge> charges) {

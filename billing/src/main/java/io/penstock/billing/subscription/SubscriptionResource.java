@@ -3,12 +3,16 @@ package io.penstock.billing.subscription;
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.catalog.PlanView;
+import io.penstock.billing.catalog.PriceBook;
+import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Draft;
 import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.PlanEstimate;
 import io.penstock.billing.rating.StorageEstimate;
 import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Page;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -26,10 +30,11 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jboss.resteasy.reactive.RestResponse;
 
-/** An organisation's subscription, the preview of a change, and what storage costs on its plan. */
+/** An organisation's subscription, the preview of a change, and estimates of what use costs. */
 @Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
@@ -72,6 +77,8 @@ public class SubscriptionResource {
             long tax,
             long creditsApplied,
             long total,
+            boolean billedLater,
+            List<Quotes.Allowance> allowances,
             boolean feasible,
             List<Excess> excess,
             List<String> blockers,
@@ -134,6 +141,30 @@ public class SubscriptionResource {
                         subscriptions.current(org).plan(), customers.get(org).currency, stored, archived));
     }
 
+    /** The control plane has checked the numbers. */
+    @GET
+    @Path("/plans/estimates")
+    public Page<PlanEstimate> estimates(
+            @QueryParam("currency") String asked,
+            @QueryParam("egress_bytes") long egress,
+            @QueryParam("storage_bytes") long storage,
+            @QueryParam("archive_bytes") long archive,
+            @QueryParam("connections") long connections) {
+        PriceBook book = catalog.current();
+        String currency = book.currency(asked);
+        Map<PricedMeter, Long> use = Map.of(
+                PricedMeter.EGRESS, egress,
+                PricedMeter.STORAGE, storage,
+                PricedMeter.ARCHIVE, archive,
+                PricedMeter.CONNECTIONS, connections);
+        return new Page<>(
+                book.offers().stream()
+                        .filter(PlanVersion::isPublic)
+                        .map(plan -> PlanEstimate.of(plan, currency, use))
+                        .toList(),
+                null);
+    }
+
     private static long byteCount(String name, String text) {
         if (text == null || !BYTE_COUNT.matcher(text.strip()).matches()) {
             throw ProblemException.invalid(name, "a whole number of bytes with at most 17 digits");
@@ -186,6 +217,8 @@ public class SubscriptionResource {
                 draft.tax(),
                 draft.creditsApplied(),
                 draft.total(),
+                quote.action() == Quote.Action.UPGRADE_BILLED_LATER,
+                quotes.allowances(customer, quote),
                 quote.refusals().stream().noneMatch(refusal -> refusal.code() == ErrorCode.PLAN_NOT_FEASIBLE),
                 quote.excess(),
                 quote.refusals().stream().map(ProblemException::getMessage).toList(),

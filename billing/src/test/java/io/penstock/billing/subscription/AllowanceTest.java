@@ -3,9 +3,13 @@ package io.penstock.billing.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.testing.InvoicingTest;
+import io.penstock.billing.usage.Usage;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
+import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,5 +42,63 @@ class AllowanceTest extends InvoicingTest {
         addEgress(org, middle, "1");
         assertThat(egressOf(org)).isEqualTo("91 of 90, on the plan 51 of 50, costs 9");
         assertThat(close(month, org).lines().getFirst().included()).isEqualTo("50");
+    }
+
+    @Test
+    void previewOfALateUpgradeSaysThatNoInvoiceComesAndWhatIsIncluded() {
+        Org org = customer(null, "US");
+        String path = org.path("/subscription/preview?plan=developer");
+        assertThat(api().get(path).expect(200).required("billed_later").asBoolean())
+                .isFalse();
+        clock.moveTo(month.end().minusSeconds(month.seconds() / 100));
+
+        JsonNode preview = api().get(path).expect(200);
+        changes.choose(
+                org.id(),
+                "developer",
+                null,
+                Instant.parse(preview.path("effective_at").asText()));
+
+        assertThat(preview.path("billed_later").asBoolean()).isTrue();
+        assertThat(invoicesOf(org)).isEmpty();
+        assertThat(preview.path("allowances").findValuesAsText("meter"))
+                .startsWith("egress_bytes", "storage_byte_seconds")
+                .doesNotContain("connections_max");
+        assertThat(egressOf(org))
+                .contains("on the plan 0 of "
+                        + preview.at("/allowances/0/included").asText() + ",");
+    }
+
+    @Test
+    void publicEstimateEqualsTheInvoiceOfAWholeMonth() {
+        long egress = 12_345_678_901_234L;
+        long stored = 333_333_333_333L;
+        Org org = customer("pro", "US");
+        BillingPeriod whole = month.next();
+        close(month, org);
+        BigInteger byteSeconds = BigInteger.valueOf(stored).multiply(BigInteger.valueOf(whole.seconds()));
+        addUsage(
+                org,
+                whole.start(),
+                Usage.only("egress_bytes", BigInteger.valueOf(egress))
+                        .plus(Usage.only("storage_byte_seconds", byteSeconds))
+                        .plus(Usage.only("archive_byte_seconds", byteSeconds.shiftLeft(1))));
+        // More than 5 % of the hours, so this level is charged.
+        for (int hour = 0; hour < 48; hour++) {
+            addUsage(org, whole.start().plus(Duration.ofHours(hour)), Usage.NONE.withConnections(2_601));
+        }
+
+        JsonNode estimates = api().get(
+                        "/plans/estimates?egress_bytes=%d&storage_bytes=%d&archive_bytes=%d&connections=2601"
+                                .formatted(egress, stored, 2 * stored))
+                .expect(200)
+                .path("data");
+
+        assertThat(estimates.findValuesAsText("plan")).containsExactly("free", "developer", "pro");
+        assertThat(estimates.at("/2/total").asLong())
+                .isEqualTo(close(whole, org).subtotal());
+        assertThat(estimates.at("/2/lines").findValuesAsText("amount")).startsWith("86728", "2000", "800");
+        assertThat(estimates.get(0).findValuesAsText("over_limit")).containsOnly("true");
+        assertThat(estimates.get(1).findValuesAsText("over_limit")).startsWith("false", "true", "true");
     }
 }

@@ -135,6 +135,26 @@ class SubscriptionTest extends InvoicingTest {
     }
 
     @Test
+    void everyChangeIsMailedOnce() {
+        Org org = customer(null, "US");
+
+        Stream.of("free", "developer", "developer", "free", "free", "developer")
+                .forEach(plan -> choose(org, plan).expect(200));
+        transactions.change(org.id(), () -> {
+            changes.assign(org.id(), "pro");
+            return null;
+        });
+
+        assertThat(mailSubjects(org))
+                .filteredOn(subject -> !subject.startsWith("Invoice"))
+                .containsExactlyInAnyOrder(
+                        "Your plan is now Developer",
+                        "Your plan changes to Free on " + month.next() + "-01",
+                        "You stay on Developer",
+                        "Your plan is now Pro");
+    }
+
+    @Test
     void concurrentUpgradesMakeOneInvoice() {
         Org org = customer(null, "US");
 
@@ -214,7 +234,9 @@ class SubscriptionTest extends InvoicingTest {
         use(org, 4, Map.of("accounts", 4L));
 
         assertThat(planAt(org, month.end())).isEqualTo("developer 1");
-        assertThat(mailSubjects(org)).containsExactly("Your change to Free is waiting");
+        assertThat(mailSubjects(org))
+                .containsExactly(
+                        "Your plan changes to Free on " + month.next() + "-01", "Your change to Free is waiting");
         assertThat(lines(close(month, org))).containsExactly("FLAT 2900", "FLAT 2900");
         use(org, 5, Map.of("accounts", 3L));
         assertThat(planAt(org, middle(month.next()))).isEqualTo("free 1");
@@ -299,7 +321,11 @@ class SubscriptionTest extends InvoicingTest {
             assertThat(planAt(org, end.minus(Duration.ofDays(days)))).isEqualTo(plan + " 1 trial");
         }
 
-        assertThat(mailSubjects(org)).hasSize(3).allMatch(subject -> subject.contains("trial ends"));
+        assertThat(mailSubjects(org))
+                .hasSize(4)
+                .startsWith("Your Test trial has started")
+                .filteredOn(subject -> subject.contains("trial ends"))
+                .hasSize(3);
         assertThat(planAt(org, end)).isEqualTo("free 1");
         assertThat(close(month, org)).isNull();
         assertThat(choose(org, plan).expect(200).get("status").asText()).isEqualTo("active");

@@ -91,8 +91,12 @@ public class Forwarding {
 
     /** A list of plans, which is never paged. */
     public Map<String, JsonNode> plans(String path, String caller, UriInfo uri) {
+        return plans(path, caller, new Query(uri));
+    }
+
+    Map<String, JsonNode> plans(String path, String caller, Query query) {
         Billing.Call call = Billing.Call.of(new Reason(caller, "billing.read", request.requestId()), "GET", path)
-                .withQuery(new Query(uri).currency("currency").values());
+                .withQuery(query.currency("currency").values());
         return Map.of("data", parsed(send(call)).required("data"));
     }
 

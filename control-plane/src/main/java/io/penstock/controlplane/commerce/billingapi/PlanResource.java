@@ -37,4 +37,28 @@ public class PlanResource {
     public Map<String, JsonNode> list(@Context UriInfo uri) {
         return forwarding.plans("/plans", "anonymous", uri);
     }
+
+    @GET
+    @Public
+    @Path("/estimates")
+    @Endpoint(
+            id = "estimatePlans",
+            summary = "Estimate a month on each public plan",
+            description = "For a whole month of steady use, before tax. A quantity that is left out is 0.")
+    @Param(
+            name = "currency",
+            doc = @Doc(value = "ISO 4217 code; the default currency of the catalogue if left out.", maxLength = 3))
+    @Param(name = "egress_bytes", doc = @Doc("Bytes delivered to clients in the month."))
+    @Param(name = "storage_bytes", doc = @Doc("Stored bytes, counting every replica."))
+    @Param(name = "archive_bytes", doc = @Doc("Archived bytes, counted once."))
+    @Param(name = "connections", doc = @Doc("Clients connected at once."))
+    @Returns(schema = "PlanEstimateList")
+    public Map<String, JsonNode> estimates(@Context UriInfo uri) {
+        Query use = new Query(uri)
+                .bytes("egress_bytes")
+                .bytes("storage_bytes")
+                .bytes("archive_bytes")
+                .count("connections");
+        return forwarding.plans("/plans/estimates", "anonymous", use);
+    }
 }

@@ -53,6 +53,13 @@ public final class Query {
                 value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,17}")));
     }
 
+    public Query count(String name) {
+        return take(
+                name,
+                "must be a whole number, at most 9 digits without separators",
+                value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,9}")));
+    }
+
     public Query text(String name) {
         return take(
                 name,
