@@ -36,6 +36,7 @@ test("realm apply upgrades the first release's realm, keeps its people and polic
   const changes = apply(realm);
   for (const change of [
     'role penstock-staff',
+    'brackets and signs in names',
     'mapper penstock provider',
     'manage-identity-providers',
     'flow penstock-link-by-password',

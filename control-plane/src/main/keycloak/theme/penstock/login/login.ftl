@@ -27,6 +27,10 @@ ${msg("loginAccountTitle")}
   </div>
   <input type="hidden" name="credentialId" value="${(auth.selectedCredential)!''}">
   <input id="kc-login" class="${properties.kcButtonClass!} ${properties.kcButtonPrimaryClass!} ${properties.kcButtonBlockClass!} ${properties.kcButtonLargeClass!}" name="login" type="submit" value="${msg('doLogIn')}">
+  <#-- A person who links a provider's identity has just come from single sign-on. -->
+  <#if !url.loginAction?contains("first-broker-login")>
+  <a class="sso" href="${(client.baseUrl)!'/'}sso">Use single sign-on</a>
+  </#if>
   <p class="forgot"><a href="${(client.baseUrl)!'/'}forgot-password">${msg("doForgotPassword")}</a></p>
 </form>
 <script type="module" src="${url.resourcesPath}/js/passwordVisibility.js"></script>

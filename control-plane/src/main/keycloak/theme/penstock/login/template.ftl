@@ -32,7 +32,7 @@
   <#if displayInfo>
   <div class="info"><#nested "info"></div>
   </#if>
-  <p class="foot">New here? <a href="${(client.baseUrl)!'/'}signup">Create an account</a></p>
+  <p class="foot">New here? <a href="${(client.baseUrl)!'/'}signup">Sign up</a></p>
 </main>
 </body>
 </html>

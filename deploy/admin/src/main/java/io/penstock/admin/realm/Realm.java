@@ -38,6 +38,7 @@ final class Realm {
         ObjectNode console = present.get(CONSOLE);
         brand(realm, themeInstalled, console.path("rootUrl").asText());
         roles(clients, present);
+        allowSignsInNames();
         for (JsonNode client : shipped.path("clients")) {
             clients.update(present.get(client.path("clientId").asText()), (ObjectNode) client);
         }
@@ -60,6 +61,19 @@ final class Realm {
         }
         if (!themeInstalled && realm.path("loginTheme").asText("").isEmpty()) {
             out.accept("Note: Keycloak lacks the theme " + Branding.THEME + ", so it shows its own pages.");
+        }
+    }
+
+    /** Earlier releases' realms refuse a name such as "Ada (Ops)". The whole name is kept in {@code firstName}. */
+    private void allowSignsInNames() {
+        JsonNode profile = api.get(path + "/users/profile");
+        for (JsonNode attribute : profile.path("attributes")) {
+            if ("firstName".equals(attribute.path("name").asText())
+                    && attribute.path("validations") instanceof ObjectNode rules
+                    && rules.remove("person-name-prohibited-characters") != null) {
+                api.put(path + "/users/profile", profile);
+                changed("user profile: brackets and signs in names");
+            }
         }
     }
 
