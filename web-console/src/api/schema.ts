@@ -3913,6 +3913,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/orgs/{org}/sso/actions/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test a provider's client ID and secret
+         * @description Saves nothing. `client_secret` is required, because the stored one cannot be read back. The provider gets up to four token requests, some with a wrong secret.
+         */
+        post: operations["testSso"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/orgs/{org}/subscription": {
         parameters: {
             query?: never;
@@ -4097,6 +4117,26 @@ export interface paths {
          * @description The newest version of each.
          */
         get: operations["listPlans"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/plans/estimates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Estimate a month on each public plan
+         * @description For a whole month of steady use, before tax. A quantity that is left out is 0.
+         */
+        get: operations["estimatePlans"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4419,6 +4459,26 @@ export interface paths {
          * @description A wrong code is 422 validation_failed with `params.tries_left`; after five wrong ones, or ten minutes, 409 state_conflict: ask for a new code.
          */
         post: operations["verifySignup"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sso-links": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ask for your single sign-on links by mail
+         * @description The answer is the same for every address. An address gets at most ten such mails a day.
+         */
+        post: operations["requestSsoLinks"];
         delete?: never;
         options?: never;
         head?: never;
@@ -9360,6 +9420,30 @@ export interface components {
             };
             meters: components["schemas"]["PlanMeter"][];
         };
+        PlanEstimate: {
+            /** @description Key of the plan. */
+            plan: string;
+            currency: components["schemas"]["Currency"];
+            /**
+             * Format: int64
+             * @description The monthly fee and the lines. In the minor unit of the currency.
+             */
+            total: number;
+            lines: components["schemas"]["PlanEstimateLine"][];
+        };
+        PlanEstimateLine: {
+            meter: components["schemas"]["Meter"];
+            /**
+             * Format: int64
+             * @description For use beyond the allowance. In the minor unit of the currency.
+             */
+            amount: number;
+            /** @description The plan does not allow this much. */
+            over_limit: boolean;
+        };
+        PlanEstimateList: {
+            data: components["schemas"]["PlanEstimate"][];
+        };
         PlanList: {
             data: components["schemas"]["Plan"][];
         };
@@ -9618,6 +9702,11 @@ export interface components {
         PromotionRequest: {
             /** @description Default: those of the origin. */
             subjects?: string[];
+        };
+        ProratedAllowance: {
+            meter: components["schemas"]["Meter"];
+            /** @description In the `unit` of the plan's meter. */
+            included: string;
         };
         PublishResult: {
             /** @description Null when no stream acknowledged the message. */
@@ -10784,6 +10873,9 @@ export interface components {
             sign_in_url: string;
             etag: components["schemas"]["ETag"];
         };
+        SsoLinksRequest: {
+            email: components["schemas"]["Email"];
+        };
         SsoPut: {
             /**
              * @description The provider's issuer, or the address of its discovery document.
@@ -10795,6 +10887,15 @@ export interface components {
             client_secret?: string | null;
             /** @description Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out, it stays while the issuer does. An empty string lifts it. */
             required_domain?: string | null;
+        };
+        SsoTest: {
+            /**
+             * @description `unknown` if the provider does not answer, or its answer does not depend on the secret.
+             * @enum {string}
+             */
+            result: "accepted" | "refused" | "unknown";
+            /** @description The token endpoint's status and error, or why it gave none. */
+            answer: string;
         };
         StaffAuditEvent: {
             id: string;
@@ -11629,6 +11730,10 @@ export interface components {
             total: number;
             /** @description How the limits of the accounts that the caller may see would change, by their present use. */
             account_limits?: components["schemas"]["AccountLimitChange"][];
+            /** @description The total is below the minimum charge, so it goes on the next monthly invoice. */
+            billed_later?: boolean;
+            /** @description What an upgrade includes for the rest of this month. */
+            allowances?: components["schemas"]["ProratedAllowance"][];
             feasible: boolean;
             excess: components["schemas"]["Excess"][];
             /** @description What prevents the change, as sentences for the user. */
@@ -21634,6 +21739,37 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    testSso: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SsoPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SsoTest"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     getSubscription: {
         parameters: {
             query?: never;
@@ -21934,6 +22070,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["PlanList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    estimatePlans: {
+        parameters: {
+            query?: {
+                /** @description ISO 4217 code; the default currency of the catalogue if left out. */
+                currency?: string;
+                /** @description Bytes delivered to clients in the month. */
+                egress_bytes?: string;
+                /** @description Stored bytes, counting every replica. */
+                storage_bytes?: string;
+                /** @description Archived bytes, counted once. */
+                archive_bytes?: string;
+                /** @description Clients connected at once. */
+                connections?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlanEstimateList"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -22730,6 +22899,30 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["SignupVerified"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    requestSsoLinks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SsoLinksRequest"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };

@@ -36,4 +36,14 @@ abstract class ApiTest {
             return mails.size() >= count ? mails.get(count - 1) : null;
         });
     }
+
+    /** Waits for a mail whose subject contains this. */
+    static Mail mailAbout(String email, String subject) {
+        return Await.until(
+                Duration.ofSeconds(60),
+                () -> List.copyOf(bean(MockMailbox.class).getMailsSentTo(email)).stream()
+                        .filter(mail -> mail.getSubject().contains(subject))
+                        .findFirst()
+                        .orElse(null));
+    }
 }

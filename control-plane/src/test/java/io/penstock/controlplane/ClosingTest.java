@@ -61,6 +61,18 @@ class ClosingTest extends PlanTest {
     }
 
     @Test
+    void everyMemberIsMailed() {
+        Tenant tenant = Tenant.signedUp(base, "tells");
+        String member = tenant.join(base, "viewer", null).get("/v1/me").text("user.email");
+        succeeded(tenant.api().patch("/v1/orgs/" + tenant.org(), Map.of("name", " A <b> ")));
+        succeeded(close(tenant, tenant.api()));
+        for (String address : List.of(tenant.email(), member)) {
+            assertThat(mailAbout(address, "was closed").getHtml())
+                    .contains("Organisation: A &lt;b&gt;<br>", tenant.email(), "deleted");
+        }
+    }
+
+    @Test
     void closingShedsNoDebt() {
         Tenant tenant = Tenant.signedUp(base, "owes");
         succeeded(close(tenant, tenant.api()));

@@ -6,6 +6,7 @@ import com.eatthepath.otp.TimeBasedOneTimePasswordGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.BaseEncoding;
 import com.sun.net.httpserver.HttpServer;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
@@ -13,8 +14,11 @@ import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingIdentityBroker;
 import io.penstock.controlplane.testing.TestingReceiver;
+import io.penstock.controlplane.testing.TestingUserDirectory;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
+import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
@@ -112,6 +116,9 @@ class SignInTest extends ApiTest {
         assertThat(give(next, "remove", codes.getLast()).status()).isEqualTo(204);
         assertThat(owner.anotherSession(null).get(org + "/audit-events").raw().body())
                 .contains("member.second_factor_enabled", "member.second_factor_removed");
+        assertThat(mailAbout(tenant.email(), "turned on").getText()).contains("now needs a code");
+        assertThat(mailAbout(tenant.email(), "recovery code").getText()).contains("Codes left: 9");
+        assertThat(mailAbout(tenant.email(), "turned off").getText()).contains("no longer");
     }
 
     @Test
@@ -299,6 +306,95 @@ class SignInTest extends ApiTest {
         policy(bySso, true, false);
         assertThat(putDomain(bySso, "other.com").code()).isEqualTo("has_dependents");
         assertThat(putDomain(bySso, "").body().path("required_domain").isNull()).isTrue();
+    }
+
+    @Test
+    void ownersHearOfTheProviderAndMembersOfRequirements() {
+        String member = tenant.join(base, "viewer", null).get("/v1/me").text("user.email");
+        putSso(owner, issuer("/a"));
+        assertThat(mailAbout(tenant.email(), "single sign-on was changed").getText())
+                .contains(issuer("/a"))
+                .doesNotContain("the-secret");
+        ApiClient bySso = owner.anotherSession(tenant.org());
+        policy(bySso, true, false);
+        assertThat(mailAbout(member, "requirements").getText())
+                .contains("Single sign-on: required", "/sso/" + tenant.org());
+        policy(bySso, false, false);
+        owner.delete(org + "/sso");
+        assertThat(mailAbout(tenant.email(), "was removed").getText()).contains(issuer("/a"));
+        assertThat(bean(MockMailbox.class).getMailsSentTo(member))
+                .noneMatch(mail -> mail.getText().contains("Issuer"));
+    }
+
+    @Test
+    void onlyAMembersMailNamesTheSignInUrl() {
+        putSso(owner, issuer("/a"));
+        Tenant stranger = Tenant.signedUp(base, "no-sso");
+        for (Tenant one : List.of(tenant, stranger)) {
+            String sub = bean(Tenancy.class)
+                    .runAs(one.org(), _ -> bean(Sql.class).one("select sub from app_user", Sql.TEXT));
+            bean(TestingUserDirectory.class).add(sub, one.email(), "the first password");
+        }
+        for (String email : List.of(tenant.email().toUpperCase(Locale.ROOT), stranger.email(), "nobody@persons.test")) {
+            assertThat(new ApiClient(base)
+                            .post("/v1/sso-links", Map.of("email", email))
+                            .status())
+                    .isEqualTo(204);
+        }
+        assertThat(mailAbout(tenant.email(), "Single sign-on to").getHtml())
+                .contains("href=\"http://penstock.test/sso/" + tenant.org());
+        assertThat(mailAbout(stranger.email(), "Single sign-on to").getText()).doesNotContain("/sso/");
+    }
+
+    @Test
+    void aTestFindsAWrongSecretOrSaysThatItCannot() {
+        for (String grant : List.of("authorization_code", "client_credentials")) {
+            String issuer = checkingSecretsFor(grant);
+            assertThat(testSso(issuer, "right").text("result")).isEqualTo("accepted");
+            Answer wrong = testSso(issuer, "wrong");
+            assertThat(wrong.text("result")).isEqualTo("refused");
+            assertThat(wrong.text("answer")).isEqualTo("HTTP 400: invalid_client: No.");
+        }
+        assertThat(testSso(checkingSecretsFor("nothing"), "wrong").text("result"))
+                .isEqualTo("unknown");
+        documents.put("/a/token", "{\"access_token\": \"private\"}");
+        assertThat(testSso(issuer("/a"), "right").text("answer")).isEqualTo("HTTP 200");
+        assertThat(testSso(issuer("/a"), " ").text("invalid_parameters.0.field"))
+                .isEqualTo("client_secret");
+        assertThat(owner.get(org + "/sso").text("configured")).isEqualTo("false");
+    }
+
+    @Test
+    void aTestSendsNothingToAnAddressThatIsNotAllowed() throws IOException {
+        try (TestingReceiver inside = new TestingReceiver("127.0.0.3")) {
+            String issuer = issuer("/a");
+            documents.compute("/a" + WELL_KNOWN, (_, document) -> document.replace(issuer + "/token", inside.url()));
+            assertThat(testSso(issuer, "right").text("invalid_parameters.0.reason"))
+                    .contains("not public");
+            assertThat(inside.requests()).isEmpty();
+        }
+    }
+
+    /** An issuer whose token endpoint looks at the secret only for this grant. */
+    private String checkingSecretsFor(String grant) {
+        String right = "Basic " + BaseEncoding.base64().encode("penstock:right".getBytes(StandardCharsets.UTF_8));
+        provider.createContext("/" + grant + "/token", exchange -> {
+            try (exchange) {
+                String form = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                boolean refused = form.startsWith("grant_type=" + grant)
+                        && !right.equals(exchange.getRequestHeaders().getFirst("Authorization"));
+                String body = "{\"error\": \"%s\", \"error_description\": \"No.\"}"
+                        .formatted(refused ? "invalid_client" : "invalid_grant");
+                exchange.sendResponseHeaders(400, 0);
+                exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        return issuer("/" + grant);
+    }
+
+    private Answer testSso(String issuer, String secret) {
+        return owner.post(
+                org + "/sso/actions/test", Map.of("issuer", issuer, "client_id", "penstock", "client_secret", secret));
     }
 
     private Answer putDomain(ApiClient api, String domain) {

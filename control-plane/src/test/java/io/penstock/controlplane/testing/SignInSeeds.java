@@ -12,7 +12,7 @@ public class SignInSeeds implements MatrixSeeds {
     @Override
     public Optional<Map<String, Object>> body(String operationId, String name, Map<String, String> ids) {
         return switch (operationId) {
-            case "putSso" ->
+            case "putSso", "testSso" ->
                 Optional.of(Map.of("issuer", "https://login.test", "client_id", name, "client_secret", "s"));
             case "putSignInPolicy" -> Optional.of(Map.of("require_sso", false, "require_second_factor", false));
             case "confirmSecondFactor", "verifySecondFactor", "removeSecondFactor" -> Optional.of(Map.of("code", "x"));

@@ -35,7 +35,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Calls a tenant's address. It resolves the host once, checks every address, and connects to a checked one. It follows no redirect
- * and reads no body of a post's answer. Calls block; thread-safe.
+ * and reads no body of a webhook's answer. Calls block; thread-safe.
  */
 @Singleton
 public class Webhooks {
@@ -110,6 +110,17 @@ public class Webhooks {
             return request.send(body)
                     .map(answer -> new Result.Answered(
                             answer.exceptionHandler(_ -> {}).statusCode(), "", answer.getHeader("Retry-After")));
+        });
+    }
+
+    /** Posts an encoded form. Unlike {@link #post}, it reads the answer's body. */
+    public Result postForm(WebhookUrl url, Map<String, String> headers, String form, int maxBytes) {
+        return call(HttpMethod.POST, url, request -> {
+            headers.forEach(request::putHeader);
+            return request.putHeader("Content-Type", "application/x-www-form-urlencoded")
+                    .putHeader("Accept", "application/json")
+                    .send(form)
+                    .compose(answer -> read(answer, maxBytes));
         });
     }
 

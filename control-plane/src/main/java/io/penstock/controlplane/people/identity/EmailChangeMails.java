@@ -1,6 +1,9 @@
 package io.penstock.controlplane.people.identity;
 
+import io.penstock.controlplane.platform.mail.MailQueue;
 import io.penstock.controlplane.platform.mail.Mails;
+import io.penstock.controlplane.platform.tenancy.Principal;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
 import jakarta.inject.Singleton;
 
@@ -11,10 +14,14 @@ class EmailChangeMails {
 
     private final Mails mails;
     private final Background background;
+    private final MailQueue queue;
+    private final Tenancy tenancy;
 
-    EmailChangeMails(Mails mails, Background background) {
+    EmailChangeMails(Mails mails, Background background, MailQueue queue, Tenancy tenancy) {
         this.mails = mails;
         this.background = background;
+        this.queue = queue;
+        this.tenancy = tenancy;
     }
 
     void code(String to, String code) {
@@ -33,12 +40,14 @@ class EmailChangeMails {
                 IGNORE);
     }
 
-    void changed(String former, String present) {
-        send(
-                former,
-                "Your Penstock address was changed",
-                "Your login now has the address " + present + ".",
-                "If it was not you, somebody knows your password. Contact support and your organisation's owners now.");
+    /** {@code who} still has the former address. */
+    void changed(Principal who, String present) {
+        String text = "Your login now has the address " + present + ".\n\n"
+                + "If it was not you, somebody knows your password. Contact support and your organisation's owners now.";
+        tenancy.asUser(who, () -> {
+            queue.toPerson(who, "Your Penstock address was changed", text);
+            return null;
+        });
     }
 
     private void send(String to, String subject, String text, String note) {

@@ -88,7 +88,7 @@ class EmailChanges {
                     moveLogin(who, who.email());
                     told.forEach(org -> tell(org, who, email, who.email()));
                 });
-        mails.changed(who.email(), email);
+        mails.changed(who, email);
     }
 
     private void moveLogin(Principal who, String email) {

@@ -119,7 +119,7 @@ public class KeycloakDirectory implements UserDirectory {
         UserRepresentation user = users().get(id).toRepresentation();
         user.setFirstName(name);
         user.setLastName("");
-        update(user, "name", "a name cannot have brackets or signs such as & \" / ! ? and #");
+        update(user, "name", "the sign-in service refuses this name; try it without brackets and signs");
     }
 
     @Override

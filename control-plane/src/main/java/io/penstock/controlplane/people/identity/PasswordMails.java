@@ -1,15 +1,22 @@
 package io.penstock.controlplane.people.identity;
 
+import io.penstock.controlplane.platform.mail.MailQueue;
 import io.penstock.controlplane.platform.mail.Mails;
+import io.penstock.controlplane.platform.tenancy.Principal;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /** The mails about passwords. Text of users is not in them, so there is nothing to escape. */
 @ApplicationScoped
 public class PasswordMails {
     private final Mails mails;
+    private final MailQueue queue;
+    private final Tenancy tenancy;
 
-    PasswordMails(Mails mails) {
+    PasswordMails(Mails mails, MailQueue queue, Tenancy tenancy) {
         this.mails = mails;
+        this.queue = queue;
+        this.tenancy = tenancy;
     }
 
     void reset(String to, String token) {
@@ -29,15 +36,12 @@ public class PasswordMails {
         mails.send(to, "A new password for Penstock", text, "Choose a new password", html);
     }
 
-    void changed(String to) {
-        String link = mails.link("/forgot-password");
-        String text = """
-                The password of your Penstock account was changed, and all sessions were ended.
-
-                If it was not you, choose another one now: %s
-                """.formatted(link);
-        String html = "<p>The password of your account was changed, and all sessions were ended.</p>"
-                + Mails.note("If it was not you, choose another one now: <a href=\"" + link + "\">" + link + "</a>");
-        mails.send(to, "Your Penstock password was changed", text, "Your password was changed", html);
+    void changed(Principal who) {
+        String text = "The password of your login was changed, and all sessions were ended.\n\n"
+                + "If it was not you, choose another one now:\n" + mails.link("/forgot-password");
+        tenancy.asUser(who, () -> {
+            queue.toPerson(who, "Your Penstock password was changed", text);
+            return null;
+        });
     }
 }

@@ -41,6 +41,7 @@ public class PasswordResets {
     private final PersistentMacs macs;
     private final MemberAudit audit;
     private final Clock clock;
+    private final Users users;
 
     PasswordResets(
             Tenancy tenancy,
@@ -51,7 +52,8 @@ public class PasswordResets {
             Secrets secrets,
             PersistentMacs macs,
             MemberAudit audit,
-            Clock clock) {
+            Clock clock,
+            Users users) {
         this.tenancy = tenancy;
         this.directory = directory;
         this.mails = mails;
@@ -61,6 +63,7 @@ public class PasswordResets {
         this.macs = macs;
         this.audit = audit;
         this.clock = clock;
+        this.users = users;
     }
 
     private record Sent(int count, Instant first, Instant last) {}
@@ -140,11 +143,6 @@ public class PasswordResets {
             throw ended();
         }
         String email = noted(sub);
-        background.run("mail", () -> {
-            if (!email.isEmpty()) {
-                mails.changed(email);
-            }
-        });
         return new PasswordResetDone(
                 "/auth/login?redirect=/&login_hint=" + URLEncoder.encode(email, StandardCharsets.UTF_8));
     }
@@ -167,15 +165,10 @@ public class PasswordResets {
                 == 1;
     }
 
-    /** In the audit log of every organisation that the person belongs to. Returns the address, empty for who never signed in. */
+    /** Mails the person and writes to the audit logs. Returns the address, empty for who never signed in. */
     private String noted(String sub) {
-        Optional<Principal> found = tenancy.asSubject(
-                sub,
-                "",
-                () -> sql.first(
-                        "select id, email, name from app_user where sub = ?1 and deleted_at is null",
-                        row -> new Principal(row.getString(1), sub, row.getString(2), row.getString(3)),
-                        sub));
+        Optional<Principal> found = users.find(sub);
+        found.ifPresent(mails::changed);
         found.ifPresent(who -> audit.record(who, "member.password_reset"));
         return found.map(Principal::email).orElse("");
     }

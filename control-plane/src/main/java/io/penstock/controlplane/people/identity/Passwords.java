@@ -1,7 +1,6 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.platform.tenancy.Principal;
-import io.penstock.controlplane.platform.web.Background;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 
@@ -12,19 +11,12 @@ class Passwords {
     private final PasswordResets resets;
     private final PasswordMails mails;
     private final MemberAudit audit;
-    private final Background background;
 
-    Passwords(
-            UserDirectory directory,
-            PasswordResets resets,
-            PasswordMails mails,
-            MemberAudit audit,
-            Background background) {
+    Passwords(UserDirectory directory, PasswordResets resets, PasswordMails mails, MemberAudit audit) {
         this.directory = directory;
         this.resets = resets;
         this.mails = mails;
         this.audit = audit;
-        this.background = background;
     }
 
     void require(Principal who, String current) {
@@ -41,7 +33,7 @@ class Passwords {
         resets.revoke(who.email());
         directory.replacePassword(who.sub(), password);
         Rollback.onFailure(() -> directory.endSessions(who.sub()), () -> directory.replacePassword(who.sub(), current));
-        background.run("mail", () -> mails.changed(who.email()));
+        mails.changed(who);
         audit.record(who, "member.password_changed");
     }
 }

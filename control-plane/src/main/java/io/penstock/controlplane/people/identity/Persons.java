@@ -113,7 +113,7 @@ public class Persons {
     private Void leave(Scope scope, Principal who) {
         boolean last = members.count(scope) == 1;
         if (last) {
-            closing.close(scope);
+            closing.closeWithoutMail(scope);
         }
         members.removeDeleted(scope, who.userId(), !closing.isClosed(scope.orgId()));
         audit.success(

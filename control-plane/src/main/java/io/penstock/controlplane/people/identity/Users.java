@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** The own row of each person, made at the first sign-in and found by the identity provider's id, never by e-mail. */
 @ApplicationScoped
@@ -98,7 +99,13 @@ public class Users {
 
     /** Whether this user of the identity provider has signed in and is not deleted. */
     boolean exists(String sub) {
-        return tenancy.asSubject(sub, "", () -> sql.exists(BY_SUB + " and deleted_at is null", sub));
+        return find(sub).isPresent();
+    }
+
+    /** Empty for somebody who never signed in or is deleted. */
+    Optional<Principal> find(String sub) {
+        return tenancy.asSubject(sub, "", () -> sql.first(BY_SUB + " and deleted_at is null", Users::read, sub))
+                .map(stored -> new Principal(stored.id(), sub, stored.email(), stored.name()));
     }
 
     void signedIn(Principal who) {

@@ -2,6 +2,7 @@ package io.penstock.controlplane.people.secondfactor;
 
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.mail.MailQueue;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -32,6 +33,7 @@ public class SecondFactors {
     private final PersistentMacs macs;
     private final Clock clock;
     private final Duration sessionLife;
+    private final MailQueue mails;
 
     /** What an authenticator app needs. */
     @Schema(name = "SecondFactorSecret")
@@ -45,13 +47,15 @@ public class SecondFactors {
             Secrets secrets,
             PersistentMacs macs,
             Clock clock,
-            @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration sessionLife) {
+            @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration sessionLife,
+            MailQueue mails) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.secrets = secrets;
         this.macs = macs;
         this.clock = clock;
         this.sessionLife = sessionLife;
+        this.mails = mails;
     }
 
     public SignIn.SecondFactor state(Principal who, String sid) {
@@ -84,19 +88,31 @@ public class SecondFactors {
                     used.lastStep(),
                     recovery.stream().map(Codes::hash).toList());
             markVerified(who, sid);
+            mail(who, "Your Penstock second factor was turned on", "Signing in now needs a code from your app.");
         });
         return recovery;
     }
 
     public void verify(Principal who, String sid, String code) {
         withCode(who, code, true, used -> {
+            int left = used.recoveryHashes().size();
+            if (left < rows.recoveryCodesLeft(who.userId())) {
+                mail(who, "A Penstock recovery code was used", "Somebody signed in with it. Codes left: " + left + ".");
+            }
             rows.save(who.userId(), used.lastStep(), used.recoveryHashes());
             markVerified(who, sid);
         });
     }
 
     public void remove(Principal who, String code) {
-        withCode(who, code, true, _ -> rows.delete(who.userId()));
+        withCode(who, code, true, _ -> {
+            rows.delete(who.userId());
+            mail(who, "Your Penstock second factor was turned off", "Signing in no longer needs a code.");
+        });
+    }
+
+    private void mail(Principal who, String subject, String text) {
+        mails.toPerson(who, subject, text + "\n\nIf it was not you, reset your password and contact support now.");
     }
 
     /** For a deleted person, within their transaction. */

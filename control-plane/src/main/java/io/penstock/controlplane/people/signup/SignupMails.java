@@ -35,7 +35,7 @@ public class SignupMails {
     void alreadyKnown(String to) {
         String link = mails.link("/auth/login?redirect=/");
         String text = """
-                Somebody, probably you, signed up to Penstock with this address. You have an account already.
+                Somebody, probably you, signed up to Penstock with this address. You have a login already.
 
                 Sign in: %s
 
@@ -44,6 +44,6 @@ public class SignupMails {
         String html = "<p>Somebody, probably you, signed up to Penstock with this address.</p>"
                 + Mails.button(link, "Sign in")
                 + Mails.note("If it was not you, there is nothing to do: nothing was changed.");
-        mails.send(to, "You have a Penstock account already", text, "You have an account already", html);
+        mails.send(to, "You have a Penstock login already", text, "You have a login already", html);
     }
 }

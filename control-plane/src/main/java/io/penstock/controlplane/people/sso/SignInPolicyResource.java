@@ -38,6 +38,7 @@ public class SignInPolicyResource {
     private final Caller caller;
     private final SignInSettings settings;
     private final Commands commands;
+    private final SignInMails mails;
 
     /** The policy as it is shown. */
     @Schema
@@ -58,10 +59,11 @@ public class SignInPolicyResource {
             @NotNull(message = "true or false") Boolean requireSso,
             @NotNull(message = "true or false") Boolean requireSecondFactor) {}
 
-    SignInPolicyResource(Caller caller, SignInSettings settings, Commands commands) {
+    SignInPolicyResource(Caller caller, SignInSettings settings, Commands commands, SignInMails mails) {
         this.caller = caller;
         this.settings = settings;
         this.commands = commands;
+        this.mails = mails;
     }
 
     @GET
@@ -95,6 +97,7 @@ public class SignInPolicyResource {
                         return Outcome.of(view(wanted));
                     }
                     settings.saveRules(wanted);
+                    mails.requirementsChanged(scope, wanted);
                     return Outcome.of(view(wanted))
                             .audited(
                                     "sign_in_policy.updated",

@@ -24,6 +24,7 @@ import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -59,6 +60,8 @@ public class SsoResource {
     private final Clock clock;
     private final URI publicUrl;
     private final URI realmUrl;
+    private final SignInMails mails;
+    private final ClientCheck check;
 
     /** The settings as they are shown. */
     @Schema
@@ -136,7 +139,9 @@ public class SsoResource {
             Clock clock,
             @ConfigProperty(name = "penstock.public-url") URI publicUrl,
             @ConfigProperty(name = "penstock.identity-url") Optional<URI> identityUrl,
-            @ConfigProperty(name = "quarkus.oidc.auth-server-url") URI realm) {
+            @ConfigProperty(name = "quarkus.oidc.auth-server-url") URI realm,
+            SignInMails mails,
+            ClientCheck check) {
         this.request = request;
         this.tenancy = tenancy;
         this.settings = settings;
@@ -146,6 +151,8 @@ public class SsoResource {
         this.clock = clock;
         this.publicUrl = publicUrl;
         this.realmUrl = identityUrl.orElse(realm).resolve(realm.getRawPath().replaceFirst("/?$", "/"));
+        this.mails = mails;
+        this.check = check;
     }
 
     @GET
@@ -201,6 +208,7 @@ public class SsoResource {
         if (!sameIssuer && row.issuer() != null) {
             // Keycloak cannot get the former secret back, so a failure from here on leaves no provider.
             settings.retireProvider(scope);
+            mails.providerRemoved(scope, row.issuer());
             audit.success(scope, "sso.removed", path(scope.orgId()), Map.of("issuer", row.issuer()));
         }
         return new Begun(
@@ -216,6 +224,7 @@ public class SsoResource {
         Instant since =
                 Objects.requireNonNullElse(begun.since(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
         settings.saveProvider(scope, provider.issuer(), form.clientId(), begun.domain(), since);
+        mails.providerSaved(scope, provider.issuer(), form.clientId(), begun.domain());
         audit.success(
                 scope,
                 "sso.updated",
@@ -230,6 +239,25 @@ public class SsoResource {
         return view(scope);
     }
 
+    @POST
+    @Path("/actions/test")
+    @Requires(Permission.ORGANIZATION_WRITE)
+    @Consumes("application/json")
+    @Endpoint(
+            id = "testSso",
+            summary = "Test a provider's client ID and secret",
+            description = "Saves nothing. `client_secret` is required, because the stored one cannot be read back. "
+                    + "The provider gets up to four token requests, some with a wrong secret.")
+    public ClientCheck.SsoTest test(@PathParam("org") String org, Body<SsoPut> body) {
+        SsoPut form = body.read();
+        String redirectUri =
+                tenancy.onOrganization(request.principal(), org, this::view).redirectUri();
+        if (form.clientSecret() == null) {
+            throw ProblemException.invalid("client_secret", "required", "enter the secret to test it");
+        }
+        return check.run(discovery.read(form.issuer()), form.clientId(), form.clientSecret(), redirectUri);
+    }
+
     @DELETE
     @Requires(Permission.ORGANIZATION_WRITE)
     @Endpoint(
@@ -242,6 +270,7 @@ public class SsoResource {
             refuseWhileRequired(row);
             if (row.issuer() != null) {
                 settings.removeProvider(scope);
+                mails.providerRemoved(scope, row.issuer());
                 audit.success(scope, "sso.removed", path(org), Map.of("issuer", row.issuer()));
             }
             return settings.lease(scope);

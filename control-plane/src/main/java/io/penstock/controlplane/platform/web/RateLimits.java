@@ -46,6 +46,8 @@ public class RateLimits {
         SECRET(2, 20),
         /** Reads of stream data through the broker. */
         BROWSE(20, 60),
+        /** Tests of an organisation's identity provider. */
+        SSO_TEST(0.2, 10),
         /** Changes without a session: sign-up. */
         ANONYMOUS(0.2, 20),
         /** Reads without a session. */
@@ -73,6 +75,9 @@ public class RateLimits {
             }
             if ("GET".equals(method) || "HEAD".equals(method)) {
                 return BROWSING.matcher(path).find() ? BROWSE : READ;
+            }
+            if (path.contains("/sso/actions/test")) {
+                return SSO_TEST;
             }
             boolean secret = path.endsWith("/credentials")
                     || path.endsWith("/mqtt/devices")

@@ -105,7 +105,11 @@ public class OrganizationResource {
     @Schema(input = true)
     public record OrganizationPatch(
             @Size(min = 1, max = 80, message = "1 to 80 characters")
-            String name) {}
+            String name) {
+        public OrganizationPatch {
+            name = name == null ? null : name.strip();
+        }
+    }
 
     @GET
     @Self(tokens = true, sso = true)

@@ -78,6 +78,7 @@ class RateLimitsTest {
         assertThat(RateLimits.Kind.of("POST", "/v1/accounts/a/credentials")).isEqualTo(RateLimits.Kind.SECRET);
         assertThat(RateLimits.Kind.of("GET", "/v1/accounts/a/streams/S/messages"))
                 .isEqualTo(RateLimits.Kind.BROWSE);
+        assertThat(RateLimits.Kind.of("POST", "/v1/orgs/o/sso/actions/test")).isEqualTo(RateLimits.Kind.SSO_TEST);
         assertThat(RateLimits.Kind.of("GET", "/v1/me")).isEqualTo(RateLimits.Kind.READ);
         assertThat(RateLimits.Kind.of("DELETE", "/v1/projects/p")).isEqualTo(RateLimits.Kind.WRITE);
     }

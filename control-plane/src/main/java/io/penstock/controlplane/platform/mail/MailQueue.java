@@ -1,0 +1,129 @@
+package io.penstock.controlplane.platform.mail;
+
+import io.penstock.controlplane.platform.tenancy.Principal;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.job.Backoff;
+import io.penstock.support.job.JobTable;
+import io.penstock.support.sql.Sql;
+import io.quarkus.scheduler.Scheduled;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.inject.Singleton;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jboss.logging.Logger;
+
+/**
+ * Stores mails in the caller's transaction and sends each at least once. Subjects must be constants, because the daily
+ * bound counts by subject. Bodies are stored, so they must hold no secret.
+ */
+@Singleton
+public class MailQueue {
+    /** Mails with one subject that one organisation or person can cause for one address. Further ones are dropped. */
+    public static final int MAX_PER_DAY = 10;
+
+    private static final Logger LOG = Logger.getLogger(MailQueue.class);
+    private static final Duration ROUND_LIMIT = Duration.ofSeconds(30);
+    private static final int RETENTION_DAYS = 3;
+    private static final JobTable JOBS = new JobTable(
+            "queued_mail", "id", "due_at", "attempts", new Backoff(Duration.ofSeconds(30), Duration.ofHours(1)));
+
+    private final Tenancy tenancy;
+    private final Sql sql;
+    private final Mails mails;
+    private final Clock clock;
+
+    private record Due(String id, String recipient, String subject, String body) {}
+
+    MailQueue(Tenancy tenancy, Sql sql, Mails mails, Clock clock) {
+        this.tenancy = tenancy;
+        this.sql = sql;
+        this.mails = mails;
+        this.clock = clock;
+    }
+
+    public void toPerson(Principal who, String subject, String text) {
+        add(who.userId(), List.of(who.email()), subject, text);
+    }
+
+    /** The mail begins with the organisation's name and who made the change. */
+    public void toMembers(Scope scope, String subject, String text) {
+        toOrganization(scope, "select user_id from membership where org_id = ?1", subject, text);
+    }
+
+    /** As {@link #toMembers}, for the owners only. */
+    public void toOwners(Scope scope, String subject, String text) {
+        toOrganization(
+                scope,
+                "select principal_id from role_assignment where org_id = ?1 and role = 'owner' and project_id is null",
+                subject,
+                text);
+    }
+
+    private void toOrganization(Scope scope, String userIds, String subject, String text) {
+        String name = sql.one("select name from organization where id = ?1", Sql.TEXT, scope.orgId());
+        List<String> recipients =
+                sql.list("select email from app_user where id in (" + userIds + ")", Sql.TEXT, scope.orgId());
+        String head = "Organisation: %s\nChanged by: %s\n\n"
+                .formatted(name.replaceAll("\\R", " "), scope.principal().label());
+        add(scope.orgId(), recipients, subject, head + text);
+    }
+
+    private void add(String source, List<String> recipients, String subject, String text) {
+        sql.lock("mail " + source);
+        sql.update("""
+                insert into queued_mail (source, recipient, subject, body)
+                select ?1, address, ?3, ?4 from unnest(cast(?2 as text[])) address
+                where ?5 > (select count(*) from queued_mail where source = ?1 and recipient = address
+                            and subject = ?3 and created_at > now() - interval '1 day')
+                """, source, recipients, subject, text, MAX_PER_DAY);
+    }
+
+    @Scheduled(every = "2s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @RunOnVirtualThread
+    void round() {
+        Instant end = clock.instant().plus(ROUND_LIMIT);
+        while (clock.instant().isBefore(end)) {
+            Optional<Due> due = tenancy.worker(() -> sql.first(
+                    JOBS.take("now()"),
+                    row -> new Due(
+                            row.getString("id"),
+                            row.getString("recipient"),
+                            row.getString("subject"),
+                            row.getString("body"))));
+            if (due.isEmpty()) {
+                return;
+            }
+            send(due.get());
+        }
+    }
+
+    private void send(Due due) {
+        try {
+            mails.attempt(due.id(), due.recipient(), due.subject(), due.body(), due.subject(), html(due.body()));
+        } catch (RuntimeException failed) {
+            LOG.warnf("mail %s was not sent and is tried again: %s", due.id(), failed.toString());
+            return;
+        }
+        tenancy.worker(() -> sql.update("update queued_mail set due_at = null where id = cast(?1 as uuid)", due.id()));
+    }
+
+    /** A line that is an address of the console becomes a link. */
+    private String html(String text) {
+        return Mails.escaped(text)
+                .lines()
+                .map(line -> line.startsWith(mails.link("/")) ? "<a href=\"%1$s\">%1$s</a>".formatted(line) : line)
+                .collect(Collectors.joining("<br>", "<p>", "</p>"));
+    }
+
+    @Scheduled(every = "1h", delayed = "5m")
+    @RunOnVirtualThread
+    void removeOld() {
+        tenancy.worker(() ->
+                sql.update("delete from queued_mail where created_at < now() - ?1 * interval '1 day'", RETENTION_DAYS));
+    }
+}
