@@ -22,16 +22,14 @@ test('a free organisation enters its details, upgrades and sets a budget', async
   await page.getByLabel('Street and number').fill('ul. Piotrkowska 104');
   await page.getByLabel('City').fill('Łódź');
   await page.getByLabel('Country').selectOption('Poland');
-  await page.getByRole('button', { name: 'Save details' }).click();
+  await page.getByRole('button', { name: 'Save and continue' }).click();
   await expect(page.getByText('Billing details saved.')).toBeVisible();
   expect(state.billing.profile).toMatchObject({ legal_name: 'Łódź Freight <b>', country: 'PL', region: null });
 
   const tabs = page.getByRole('navigation', { name: 'Billing' });
-  await tabs.getByRole('link', { name: 'Plan' }).click();
-  await page.getByRole('button', { name: 'Change to Developer' }).click();
   await expect(page.getByRole('row', { name: 'Total $16.10', exact: true })).toBeVisible();
   await page.getByRole('button', { name: 'Change plan' }).click();
-  await expect(page.getByRole('region', { name: 'Developer plan' })).toContainText('Current plan');
+  await expect(page.getByRole('group', { name: 'Developer plan' })).toContainText('Current plan');
 
   await tabs.getByRole('link', { name: 'Budgets' }).click();
   await page.getByRole('button', { name: 'Create budget' }).click();

@@ -28,7 +28,7 @@ test('a visitor reads prices, terms, the guide and the API reference', async ({ 
   await expect(page.getByText('max_bytes', { exact: true }).first()).toBeVisible();
 
   await page.getByRole('link', { name: 'Prices' }).click();
-  await expect(page.getByRole('region', { name: 'Developer plan' })).toContainText('included');
+  await expect(page.getByRole('table', { name: 'Plans compared' })).toContainText('included');
 });
 
 test('errors, pages and the palette lead to help', async ({ page, url, api }) => {

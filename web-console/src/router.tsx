@@ -17,7 +17,7 @@ import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
 import { snapshotList } from './snapshots/route';
-import { profile, secondFactor, ssoStart } from './sign-in/routes';
+import { profile, secondFactor, ssoFind, ssoStart } from './sign-in/routes';
 import { tabSearch } from './routes/tab-search';
 
 export interface Crumb {
@@ -150,6 +150,7 @@ const routeTree = root.addChildren([
   signedOut,
   profile,
   secondFactor,
+  ssoFind,
   ssoStart,
   ...helpRoutes,
   orgRoutes,

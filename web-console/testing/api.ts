@@ -43,7 +43,7 @@ export const ROUTES = new Map(
   ].flat(2),
 );
 
-const PUBLIC = /^\/v1\/(links|openapi|plans|signup|invitations\/preview|password-reset)/;
+const PUBLIC = /^\/v1\/(links|openapi|plans|signup|invitations\/preview|password-reset|sso-links)/;
 
 interface Match {
   method: string;

@@ -22,7 +22,7 @@ test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes t
     await page.getByLabel('Name', { exact: true }).fill('BIG');
     await page.getByLabel('Subjects').fill('big');
     await page.keyboard.press('Enter');
-    await page.getByLabel('Size', { exact: true }).fill('4 GiB');
+    await page.getByLabel('Maximum size', { exact: true }).fill('4 GiB');
     await expect(page.getByText(/3 replicas need 12 GiB.* 10 GiB is left/)).toBeVisible();
     await page.getByRole('link', { name: 'compare plans' }).click();
   });

@@ -78,6 +78,23 @@ async function look(page: Page, name: string): Promise<void> {
   }
 }
 
+test('an owner renames the organisation and invites a pasted address', async () => {
+  const { page, who } = owner;
+  const dialog = page.getByRole('dialog');
+  await page.goto(`${addresses().console}/orgs/${org}/projects`);
+  await page.getByRole('button', { name: 'Rename organisation' }).click();
+  await dialog.getByLabel('Name').fill(' Freight (EU) ');
+  await look(page, 'rename');
+  await dialog.getByRole('button', { name: 'Save name' }).click();
+  await expect(page.getByRole('banner')).toContainText('Freight (EU)');
+
+  await page.goto(`${addresses().console}/orgs/${org}/members`);
+  await page.getByRole('button', { name: 'Invite member' }).click();
+  await dialog.getByLabel('E-mail address').fill(`Müller, Inès (Ops) <guest-${who.email}>`);
+  await dialog.getByRole('button', { name: 'Invite member' }).click();
+  expect((await mailTo(`guest-${who.email}`)).text).toContain('Freight (EU)');
+});
+
 test('an organisation signs in through its own provider, and requires it', async ({ browser }) => {
   const { page, who } = owner;
   const other = await owner.call<{ id: string }>('POST', '/orgs', { name: 'Another' });
@@ -88,7 +105,14 @@ test('an organisation signs in through its own provider, and requires it', async
   await page.goto(`${addresses().console}/orgs/${org}/sign-in`);
   await page.getByLabel('Issuer').fill(` ${company.issuer}/ `);
   await page.getByLabel('Client ID').fill(company.clientId);
+  await page.getByRole('textbox', { name: 'Client secret' }).fill('not the secret');
+  await page.getByRole('button', { name: 'Save provider' }).click();
+  await expect(page.getByText('Invalid client or Invalid client credentials')).toBeVisible();
+  expect(await owner.call('GET', `/orgs/${org}/sso`)).toMatchObject({ configured: false });
+  await look(page, 'sso-refused');
   await page.getByRole('textbox', { name: 'Client secret' }).fill(company.secret);
+  await page.getByRole('button', { name: 'Test connection' }).click();
+  await expect(page.getByText('The provider accepts the client ID and secret.')).toBeVisible();
   await page.getByRole('button', { name: 'Save provider' }).click();
   await expect(page.getByRole('button', { name: 'Remove provider' })).toBeVisible();
   await look(page, 'sign-in-settings');
@@ -104,12 +128,24 @@ test('an organisation signs in through its own provider, and requires it', async
   });
 
   await test.step('the first sign-in links by the password', async () => {
-    const first = await newBrowser(browser, `/sso/${org}`);
+    const first = await newBrowser(browser, '/auth/login');
+    await look(first, 'password');
+    await first.getByRole('link', { name: 'Use single sign-on' }).click();
+    await first.getByLabel('Work e-mail').fill(`Inès (Ops) <${who.email}>`);
+    await first.getByRole('button', { name: 'Send link' }).click();
+    const link = /http\S+\/sso\/\S+/;
+    const mail = await mailTo(who.email, link);
+    await look(first, 'sso-find');
+    await first.goto(link.exec(mail.text)?.[0] ?? '');
     await submitSignIn(first, 'company', 'member', company.password);
     await expect(first.getByText('Enter your Penstock e-mail and password once')).toBeVisible();
+    await expect(first.getByRole('link', { name: 'Use single sign-on' })).toBeHidden();
     await look(first, 'link');
     await submitSignIn(first, 'penstock', who.email, who.password);
-    await inConsole(first);
+    await expect(first).toHaveURL(new RegExp(`/accounts/${owner.account}`));
+    await first.goto(`${addresses().console}/sso`);
+    await first.getByRole('link', { name: 'Continue with your last organisation' }).click();
+    await expect(first).toHaveURL(new RegExp(`/accounts/${owner.account}`));
     expect((await me(first)).sign_in.sso_organization_id).toBe(org);
     expect(await statusOf(first, `/accounts/${owner.account}`)).toBe(200);
     expect(await statusOf(first, `/orgs/${other.id}`)).toBe(404);
@@ -167,14 +203,11 @@ test('a person changes name, address and password, and the audit log holds it', 
   const dialog = page.getByRole('dialog');
   await page.goto(`${addresses().console}/profile`);
   await page.getByRole('button', { name: 'Change name' }).click();
-  await dialog.getByLabel('Name').fill('Inès <b>');
-  await dialog.getByRole('button', { name: 'Save name' }).click();
-  await expect(dialog).toContainText('cannot have brackets');
-  await dialog.getByLabel('Name').fill("Inès O'Neill");
+  await dialog.getByLabel('Name').fill("Inès O'Neill (R&D) <b>");
   await dialog.getByRole('button', { name: 'Save name' }).click();
 
   await page.getByRole('button', { name: 'Change address' }).click();
-  await dialog.getByLabel('New address').fill(email);
+  await dialog.getByLabel('New address').fill(`Inès <${email}>`);
   await dialog.getByLabel('Current password').fill('not the password');
   await dialog.getByRole('button', { name: 'Send code' }).click();
   await expect(dialog).toContainText('not your password');
@@ -192,7 +225,7 @@ test('a person changes name, address and password, and the audit log holds it', 
   await submitSignIn(page, 'penstock', who.email, password);
   await expect(page.getByText('This e-mail and password do not go together.')).toBeVisible();
   await submitSignIn(page, 'penstock', email, password);
-  await expect(page.getByText("Inès O'Neill")).toBeVisible();
+  await expect(page.getByRole('main').getByText("Inès O'Neill (R&D) <b>")).toBeVisible();
   await look(page, 'profile');
 
   await mover.goto('/audit');
@@ -227,6 +260,15 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
     const later = await newBrowser(browser, `/sso/${id}`);
     await inConsole(later);
     expect((await me(later)).sign_in.sso_organization_id).toBe(id);
+  }
+
+  for (const { issuer, clientId, secret } of [basic, post]) {
+    const tested = (typed: string) =>
+      member.call('POST', `/orgs/${id}/sso/actions/test`, { issuer, client_id: clientId, client_secret: typed });
+    expect([await tested(secret), await tested('wrong')]).toMatchObject([
+      { result: 'accepted' },
+      { result: 'refused' },
+    ]);
   }
 
   await use(basic);

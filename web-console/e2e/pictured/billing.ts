@@ -51,7 +51,7 @@ const PAGES: readonly Shot[] = [
     before: sixtyGbCost,
     path: `${A}/streams/~new`,
     act: async (page) => {
-      await page.getByLabel('Size', { exact: true }).fill('20 GB');
+      await page.getByLabel('Maximum size', { exact: true }).fill('20 GB');
       await page.getByText('$15.00').waitFor();
     },
   },

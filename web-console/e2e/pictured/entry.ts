@@ -50,7 +50,7 @@ export const ENTRY: readonly Shot[] = [
   { name: 'forgot-password-sent', path: '/forgot-password', state: 'signed-out', act: async (page) => {
     await page.getByLabel('E-mail').fill('ines@meridian-freight.example');
     await page.getByRole('button', { name: 'Send the link' }).click();
-    await page.getByText('Look into your mail').waitFor();
+    await page.getByText('Check your mail').waitFor();
   } },
   { name: 'reset-password-used', before: usedLinks, path: '/reset-password#token=a-token-from-the-mail', state: 'signed-out', act: async (page) => {
     await page.getByRole('textbox', { name: 'New password' }).fill('a long enough password');

@@ -11,6 +11,7 @@ export const SIGN_IN: readonly Shot[] = [
       (api.state.signIn.provider = { issuer: 'https://login.meridian-freight.example', client_id: 'penstock' }),
   },
   { name: 'profile', path: '/profile' },
+  { name: 'sso-find', path: '/sso' },
   { name: 'sso-start', path: `/sso/${IDS.org}` },
   { name: 'sso-required', path: A, before: (api) => requireSignIn(api, 'sso') },
   { name: 'enter-code', path: A, before: (api) => (api.state.signIn.secondFactor = 'pending') },

@@ -75,7 +75,7 @@ export function BudgetDialog({ budget, summary, onClose }: Props) {
       <PlainField label="Name" {...field('name')} autoFocus />
       <div className="pair stacks">
         <SelectField
-          label="Covers"
+          label="Scope"
           value={form.project}
           onChange={(project) => setForm({ ...form, project })}
           options={[
@@ -91,14 +91,14 @@ export function BudgetDialog({ budget, summary, onClose }: Props) {
           help={`${money(spent, currency)} spent this month.`}
         />
       </div>
-      <PlainField label="Mail at these percentages" optional {...field('thresholds')} />
+      <PlainField label="Alert thresholds (%)" optional {...field('thresholds')} />
       <LinesField
         label="More recipients"
         {...field('recipients')}
         help="Addresses, one a line. Owners and billing contacts always get the mails."
       />
       <Choice
-        label="When it is used up"
+        label="Action at 100 %"
         value={form.action}
         options={BUDGET_ACTIONS}
         onChange={(action) => setForm({ ...form, action })}

@@ -1,3 +1,4 @@
+import { useNavigate } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import { useBillingProfile, usePaymentMethod } from './api';
 import type { BillingProfile, PaymentMethod } from './billing-types';
@@ -11,6 +12,7 @@ import { CopyTerraform } from '../ui/Terraform';
 import { BillingHead, BillingRead } from './parts';
 import { goToProvider, useChange } from './use-change';
 import { useOrg } from './use-org';
+import { usePlanToResume } from './PlanNotices';
 
 // The API does not list the catalogue's currencies; it refuses one that has no prices.
 const CURRENCIES = ['USD', 'EUR', 'GBP', 'JPY'];
@@ -29,23 +31,26 @@ function ProfileEditor({ profile }: { profile: BillingProfile }) {
     error: (name === 'emails' ? emailProblem : null) ?? call.error?.fieldReasons[name],
   });
   const blocked = readOnly ?? busy ?? emailProblem ?? (edit ? null : 'Nothing is changed yet.');
-  const save = (event: React.FormEvent) => {
+  const plan = usePlanToResume();
+  const navigate = useNavigate();
+  const save = async (event: React.FormEvent) => {
     event.preventDefault();
     if (blocked) return;
-    void run(written, async () => {
+    const saved = await run(written, async () => {
       await api.PUT('/v1/orgs/{org}/billing-profile', {
         params: { path: { org }, header: { 'If-Match': etag } },
         body: written,
       });
       return 'Billing details saved.';
     });
+    if (saved && plan) await navigate({ to: '/orgs/$org/billing/plan', params: { org }, state: { plan } });
   };
   const discard = () => {
     setEdit(null);
     call.clear();
   };
   return (
-    <form className="stack" style={{ gap: 16, maxWidth: 640 }} noValidate onSubmit={save}>
+    <form className="stack" style={{ gap: 16, maxWidth: 640 }} noValidate onSubmit={(event) => void save(event)}>
       <PlainField label="Legal name" {...field('legal_name')} />
       <PlainField label="Street and number" {...field('address_line1')} />
       <PlainField label="Second address line" optional {...field('address_line2')} />
@@ -65,7 +70,7 @@ function ProfileEditor({ profile }: { profile: BillingProfile }) {
       <LinesField
         label="Billing contacts"
         {...field('emails')}
-        help="Addresses, one a line. They get invoices and reminders, as the owners do."
+        help="Addresses, one per line. They get invoices and reminders, as the owners do."
       />
       {profile.currency_fixed ? (
         <Locked label="Currency" value={profile.currency} why="It is fixed since the first invoice or credit." />
@@ -79,7 +84,7 @@ function ProfileEditor({ profile }: { profile: BillingProfile }) {
       )}
       <div className="line">
         <Button type="submit" look="primary" blocked={blocked}>
-          Save details
+          {plan ? 'Save and continue' : 'Save details'}
         </Button>
         {edit ? (
           <Button look="ghost" onClick={discard}>
@@ -160,7 +165,7 @@ export function DetailsPage() {
       <BillingRead query={query} what="billing details">
         {(profile) => (
           <div className="columns">
-            <Section title="Who is billed" aside={profile.complete ? null : 'needed for a paid plan'}>
+            <Section title="Billing address" aside={profile.complete ? null : 'needed for a paid plan'}>
               <ProfileEditor profile={profile} />
             </Section>
             <Section title="Payment method">

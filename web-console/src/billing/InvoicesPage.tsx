@@ -27,7 +27,10 @@ export function InvoicesPage() {
   const summary = useSummary(org).data;
   const empty = (
     <Empty title="No invoice yet" drawing={false}>
-      <p className="ink2">An invoice follows each month that cost something, and each upgrade.</p>
+      <p className="ink2">
+        An invoice follows each month that cost something, and each upgrade. An amount below the minimum charge waits
+        for the next monthly invoice.
+      </p>
     </Empty>
   );
   return (

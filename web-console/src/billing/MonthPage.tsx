@@ -163,7 +163,7 @@ export function MonthPage() {
                 </Section>
               </div>
               <div>
-                <Section title="Use of allowances">
+                <Section title="Included usage">
                   <Allowances org={org} summary={summary} />
                 </Section>
                 <Budgets org={org} />

@@ -12,6 +12,7 @@ import { BillingRead, SumRow } from './parts';
 import { PlanNotices } from './PlanNotices';
 import { useChange } from './use-change';
 import { useOrg } from './use-org';
+import { decimalText, meterName, roundedQuantity } from './model/meters';
 
 function Charge({ org, preview }: { org: string; preview: SubscriptionPreview }) {
   const method = usePaymentMethod(org).data;
@@ -31,7 +32,12 @@ function Charge({ org, preview }: { org: string; preview: SubscriptionPreview })
           <SumRow label="Total" value={text(preview.total)} strong />
         </tbody>
       </table>
-      {method && preview.total > 0 ? (
+      {preview.billed_later ? (
+        <p className="small ink2">
+          No invoice or charge comes now. The amount is below the minimum charge, so it goes on your next monthly
+          invoice.
+        </p>
+      ) : method && preview.total > 0 ? (
         <p className="small ink2">
           {method.card
             ? `It is charged to the card ending in ${method.card.last4}.`
@@ -40,6 +46,35 @@ function Charge({ org, preview }: { org: string; preview: SubscriptionPreview })
         </p>
       ) : null}
     </>
+  );
+}
+
+function Allowances({ plan, preview }: { plan: Plan; preview: SubscriptionPreview }) {
+  if (!preview.allowances?.length) return null;
+  return (
+    <div>
+      <h3 className="label">Included for the rest of this month</h3>
+      <table className="amounts">
+        <caption className="vh">Prorated allowances</caption>
+        <tbody>
+          {plan.meters.map(({ meter, unit, included }) => {
+            const part = preview.allowances?.find((entry) => entry.meter === meter);
+            return (
+              part && (
+                <SumRow
+                  key={meter}
+                  label={meterName(meter)}
+                  value={`${roundedQuantity(part.included)} of ${decimalText(included)} ${unit}`}
+                />
+              )
+            );
+          })}
+        </tbody>
+      </table>
+      <p className="small ink2">
+        These are prorated like the fee, and replace what is left of your present plan’s. Use beyond them is charged.
+      </p>
+    </div>
   );
 }
 
@@ -65,7 +100,7 @@ function Obstacles({ org, plan, preview }: { org: string; plan: Plan; preview: S
           </Link>
         ) : null}
         {incomplete ? (
-          <Link to="/orgs/$org/billing/details" params={{ org }}>
+          <Link to="/orgs/$org/billing/details" params={{ org }} state={{ plan: plan.key }}>
             Enter billing details
           </Link>
         ) : null}
@@ -99,13 +134,13 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
     });
   const when = later
     ? `${subscription.plan.name} holds until ${dayText(preview.effective_at)}. Streams keep their messages.`
-    : 'The new limits hold at once.';
+    : 'The new limits apply at once.';
   return (
     <FormDialog
       opened
       onClose={onClose}
       title={`Change to ${plan.name}`}
-      lead={`${money(plan.price, plan.currency)} a month before tax. ${preview ? when : ''}`}
+      lead={`${money(plan.price, plan.currency)} per month before tax. ${preview ? when : ''}`}
       act={later ? 'Schedule change' : 'Change plan'}
       blocked={!preview ? 'The preview is not read yet.' : possible ? null : 'The change is not possible yet.'}
       call={call}
@@ -117,6 +152,7 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
             <Obstacles org={org} plan={plan} preview={read} />
             <PlanNotices preview={read} error={call.error} />
             <Charge org={org} preview={read} />
+            <Allowances plan={plan} preview={read} />
             {read.feasible ? <AccountLimitChanges preview={read} /> : null}
           </>
         )}

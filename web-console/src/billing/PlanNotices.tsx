@@ -10,6 +10,17 @@ export function usePlanToFinish(): string | null {
   return useLocation({ select: ({ searchStr }) => new URLSearchParams(searchStr).get('finish') });
 }
 
+declare module '@tanstack/react-router' {
+  interface HistoryState {
+    plan?: string;
+  }
+}
+
+/** The key of the plan whose dialog was left to enter billing details. */
+export function usePlanToResume(): string | null {
+  return useLocation({ select: ({ state }) => state.plan ?? null });
+}
+
 /** The preview's warnings, and the steps of a card payment that needs authentication. */
 export function PlanNotices({ preview, error }: { preview: SubscriptionPreview; error: ApiError | null }) {
   const returned = usePlanToFinish() === preview.plan && preview.kind === 'upgrade';

@@ -10,11 +10,12 @@ import { Section } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { CopyTerraform } from '../ui/Terraform';
 import { BillingHead, BillingRead } from './parts';
-import { PlanColumn } from './PlanColumn';
+import { PlanTable } from './PlanTable';
 import { PlanDialog } from './PlanDialog';
-import { usePlanToFinish } from './PlanNotices';
+import { usePlanToFinish, usePlanToResume } from './PlanNotices';
 import { useChange } from './use-change';
 import { useOrg } from './use-org';
+import { useOrganization } from '../api/organization';
 
 function Scheduled({ subscription: { plan, scheduled, etag } }: { subscription: Subscription }) {
   const { org, readOnly } = useOrg();
@@ -63,7 +64,8 @@ function Comparison({ subscription }: { subscription: Subscription }) {
   const { readOnly } = useOrg();
   const { plan: own, scheduled } = subscription;
   const query = usePlans(own.currency);
-  const toFinish = usePlanToFinish();
+  const resumed = usePlanToResume();
+  const toFinish = usePlanToFinish() ?? resumed;
   const [chosenKey, setChosen] = useState(toFinish === own.key ? null : toFinish);
   return (
     <BillingRead query={query} what="plans">
@@ -90,7 +92,7 @@ function Comparison({ subscription }: { subscription: Subscription }) {
             <>
               <StateMark state="steady">Current plan</StateMark>
               {free && own.price > 0 && scheduled?.plan !== free.key ? (
-                <Button look="ghost" className="to-end" blocked={readOnly} onClick={() => setChosen(free.key)}>
+                <Button look="ghost" blocked={readOnly} onClick={() => setChosen(free.key)}>
                   Cancel subscription
                 </Button>
               ) : null}
@@ -99,13 +101,7 @@ function Comparison({ subscription }: { subscription: Subscription }) {
         };
         return (
           <>
-            <div className="plans">
-              {plans.map((plan) => (
-                <PlanColumn key={plan.key} plan={plan} current={plan === own}>
-                  {action(plan)}
-                </PlanColumn>
-              ))}
-            </div>
+            <PlanTable plans={plans} action={action} />
             {chosen ? <PlanDialog subscription={subscription} plan={chosen} onClose={() => setChosen(null)} /> : null}
           </>
         );
@@ -114,9 +110,19 @@ function Comparison({ subscription }: { subscription: Subscription }) {
   );
 }
 
+function Closed({ subscription: { plan, scheduled } }: { subscription: Subscription }) {
+  return (
+    <p className="ink2">
+      {scheduled ? `${plan.name} ends on ${dayText(scheduled.effective_at)}. ` : null}A closed organisation cannot
+      change its plan.
+    </p>
+  );
+}
+
 export function PlanPage() {
   const { org } = useOrg();
   const query = useSubscription(org);
+  const closed = useOrganization(org).data?.state === 'closed';
   const trialEnd = query.data?.status === 'trialing' ? query.data.trial_ends_at : null;
   const trial = trialEnd ? `Your trial ends on ${dayText(trialEnd)}. ` : '';
   return (
@@ -124,7 +130,8 @@ export function PlanPage() {
       <BillingHead
         title="Plan"
         actions={
-          query.data && (
+          query.data &&
+          !closed && (
             <CopyTerraform
               kind="subscription"
               object={{ ...query.data, organization_id: org }}
@@ -132,15 +139,23 @@ export function PlanPage() {
             />
           )
         }
-        facts={`${trial}An upgrade holds at once, a downgrade from the end of the month. Prices are before tax.`}
+        facts={
+          closed
+            ? null
+            : `${trial}An upgrade applies at once, a downgrade at the end of the month. Prices are before tax.`
+        }
       />
       <BillingRead query={query} what="the subscription">
-        {(subscription) => (
-          <>
-            <Scheduled subscription={subscription} />
-            <Comparison subscription={subscription} />
-          </>
-        )}
+        {(subscription) =>
+          closed ? (
+            <Closed subscription={subscription} />
+          ) : (
+            <>
+              <Scheduled subscription={subscription} />
+              <Comparison subscription={subscription} />
+            </>
+          )
+        }
       </BillingRead>
     </>
   );

@@ -102,7 +102,7 @@ function Controls({ search, view: { meter, window, group } }: { search: UsageSea
       ) : null}
       <Choice
         short
-        label="One bar for each"
+        label="Interval"
         value={window.granularity}
         options={GRANULARITIES}
         onChange={(granularity) => set({ granularity })}

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { asApiError } from '../api/error';
-import { PlanColumn } from '../billing/PlanColumn';
+import { PriceEstimate } from '../billing/PriceEstimate';
 import { ButtonLink } from '../ui/Button';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Loading } from '../ui/states';
@@ -14,7 +14,7 @@ export function PricesPage() {
       <div className="stack">
         <h1>Prices</h1>
         <p className="ink2">
-          Prices are before tax.{' '}
+          Prices are before tax. Storage counts every replica: 10 GB with three replicas is billed as 30 GB.{' '}
           <Link to="/help/$" params={{ _splat: 'guide/plans-and-bills' }}>
             Plans and bills
           </Link>{' '}
@@ -24,19 +24,20 @@ export function PricesPage() {
         {error && !data ? (
           <ErrorPanel what="The prices could not be read" error={asApiError(error)} onRetry={() => void refetch()} />
         ) : null}
-        <div className="plans">
-          {data?.map((plan) => (
-            <PlanColumn key={plan.key} plan={plan} current={false}>
-              {plan.default ? (
+        {data ? (
+          <PriceEstimate
+            plans={data}
+            action={(plan) =>
+              plan.default ? (
                 <ButtonLink look="primary" to="/signup">
                   Sign up
                 </ButtonLink>
               ) : (
-                <span className="small ink3">Choose it under Billing after you sign up.</span>
-              )}
-            </PlanColumn>
-          ))}
-        </div>
+                <span className="small ink3">Upgrade after you sign up.</span>
+              )
+            }
+          />
+        ) : null}
       </div>
     </HelpFrame>
   );

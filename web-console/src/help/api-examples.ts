@@ -118,5 +118,6 @@ export const EXAMPLE_BODIES: Record<string, object> = {
   updateToken: { scopes: ['streams:read'] },
   rotateToken: { overlap: '24h' },
   putSignInPolicy: { require_sso: false, require_second_factor: true },
+  testSso: { issuer: 'https://login.example.com', client_id: 'penstock', client_secret: 'from-your-provider' },
   putSso: { issuer: 'https://login.example.com', client_id: 'penstock', client_secret: 'from-your-provider' },
 };

@@ -43,7 +43,7 @@ export function AssignmentsTab({ query, members, blocked }: { query: UseQueryRes
           </Button>
         </span>
       </div>
-      <Listing query={query} what="roles" columns={['Who', 'Role', 'Where']}>
+      <Listing query={query} what="roles" columns={['Who', 'Role', 'Scope']}>
         {(rows) => (
           <table>
             <caption className="vh">Roles in {org.name}</caption>
@@ -51,7 +51,7 @@ export function AssignmentsTab({ query, members, blocked }: { query: UseQueryRes
               <tr>
                 <th>Who</th>
                 <th>Role</th>
-                <th className="from-desk">Where</th>
+                <th className="from-desk">Scope</th>
                 <th className="num from-desk from-1060">Given</th>
                 <th>
                   <span className="vh">Actions</span>

@@ -10,6 +10,7 @@ import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { PlainField, SelectField } from '../ui/FormFields';
 import { noteDone } from '../ui/done-notes';
+import { bareAddress } from '../lib/typed/address';
 
 /** The whole organisation, or one of its projects. */
 export function ScopeField({ value, onChange, help }: { value: string; onChange: (value: string) => void; help?: string }) {
@@ -17,7 +18,7 @@ export function ScopeField({ value, onChange, help }: { value: string; onChange:
   const projects = useProjects(org.id);
   return (
     <SelectField
-      label="Where"
+      label="Scope"
       value={value}
       onChange={onChange}
       help={help}
@@ -33,9 +34,9 @@ export function InviteDialog({ opened, onClose, members }: { opened: boolean; on
   const [email, setEmail] = useState('');
   const [role, setRole] = useState<Role>('developer');
   const [project, setProject] = useState('');
-  const address = email.trim().toLowerCase();
+  const address = bareAddress(email).toLowerCase();
   const member = members.some((entry) => entry.email.toLowerCase() === address);
-  const wrong = emailProblem(email) ?? (member ? `${email.trim()} is a member already.` : null);
+  const wrong = emailProblem(bareAddress(email)) ?? (member ? `${bareAddress(email)} is a member already.` : null);
   const reasons = call.error?.fieldReasons ?? {};
 
   return (
@@ -48,13 +49,13 @@ export function InviteDialog({ opened, onClose, members }: { opened: boolean; on
       blocked={wrong}
       call={call}
       onSubmit={async () => {
-        const body = { email: email.trim(), role, ...(project ? { project_id: project } : {}) };
+        const body = { email: bareAddress(email), role, ...(project ? { project_id: project } : {}) };
         const done = await call.run(async (key) => {
           await api.POST('/v1/orgs/{org}/invitations', { params: { path: { org: org.id }, header: { 'Idempotency-Key': key } }, body });
           await refresh('invitations');
         }, body);
         if (!done) return;
-        noteDone(`Invitation sent to ${email.trim()}.`);
+        noteDone(`Invitation sent to ${bareAddress(email)}.`);
         setEmail('');
         onClose();
       }}

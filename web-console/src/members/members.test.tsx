@@ -67,7 +67,7 @@ it('gives a service account a role in one project', async () => {
   await within(dialog).findByRole('option', { name: 'grafana, service account' });
   await user.selectOptions(within(dialog).getByLabelText('To'), 'grafana, service account');
   await user.click(within(dialog).getByRole('radio', { name: 'Viewer' }));
-  await user.selectOptions(within(dialog).getByLabelText('Where'), 'Project production');
+  await user.selectOptions(within(dialog).getByLabelText('Scope'), 'Project production');
   await user.click(within(dialog).getByRole('button', { name: 'Give role' }));
   await expect.poll(() => state.access.assignments.some((row) => row.principal.name === 'grafana' && row.role === 'viewer' && row.project_id === IDS.project)).toBe(true);
 });

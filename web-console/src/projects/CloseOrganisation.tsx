@@ -41,6 +41,7 @@ export function CloseOrganisation({ org }: { org: string }) {
           <div className="stack">
             <p>
               Every client is disconnected. Streams, buckets, snapshots and credentials are deleted. There is no undo.
+              Every member gets a mail.
             </p>
             {billed ? (
               <p>

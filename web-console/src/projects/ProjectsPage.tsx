@@ -17,6 +17,7 @@ import { CopyTerraform } from '../ui/Terraform';
 import { AccountDialog } from './AccountDialog';
 import { CloseOrganisation } from './CloseOrganisation';
 import { ProjectDialog } from './ProjectDialog';
+import { RenameOrganisation } from './RenameOrganisation';
 
 function Accounts({ project }: { project: Project }): React.ReactElement | null {
   const { zone } = usePrefs();
@@ -75,14 +76,17 @@ export function ProjectsPage(): React.ReactElement {
         title="Projects and accounts"
         facts={projects.data ? <span>{plural(projects.data.length, 'project')}</span> : null}
         actions={
-          <Button
-            look="primary"
-            blocked={denied(principal, org, '', 'projects:write')}
-            onClick={() => setEditing('new')}
-          >
-            <IconPlus size={15} stroke={1.8} aria-hidden="true" />
-            Create project
-          </Button>
+          <>
+            <RenameOrganisation org={org} blocked={denied(principal, org, '', 'organization:write')} />
+            <Button
+              look="primary"
+              blocked={denied(principal, org, '', 'projects:write')}
+              onClick={() => setEditing('new')}
+            >
+              <IconPlus size={15} stroke={1.8} aria-hidden="true" />
+              Create project{' '}
+            </Button>
+          </>
         }
       />
       <Listing query={projects} what="projects" empty={<p className="ink2">No project yet.</p>}>

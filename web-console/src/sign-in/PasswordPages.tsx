@@ -9,18 +9,19 @@ import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Field } from '../ui/Field';
 import { PasswordField } from '../ui/PasswordField';
+import { bareAddress } from '../lib/typed/address';
 
 export function ForgotPasswordPage() {
   const [email, setEmail] = useState('');
   const [sent, setSent] = useState<string | null>(null);
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
-  const complete = /^[^\s@]+@[^\s@]+$/.test(email.trim());
+  const complete = /^[^\s@]+@[^\s@]+$/.test(bareAddress(email));
   const send = async () => {
     setBusy(true);
     setFailure(null);
     try {
-      setSent(body(await api.POST('/v1/password-reset', { body: { email: email.trim() } })).email);
+      setSent(body(await api.POST('/v1/password-reset', { body: { email: bareAddress(email) } })).email);
     } catch (error) {
       setFailure(asApiError(error));
     } finally {
@@ -30,13 +31,13 @@ export function ForgotPasswordPage() {
   if (sent) {
     return (
       <AuthFrame tab="Forgot password" gateOpen={false}>
-        <h1>Look into your mail</h1>
+        <h1>Check your mail</h1>
         <p className="lead">
-          If <b className="break">{sent}</b> has an account, a link is on its way. It works once, for an hour. A mail goes out once a minute and
+          If <b className="break">{sent}</b> has a login, a link is on its way. It works once, for an hour. A mail goes out once a minute and
           five times a day at most.
         </p>
         <p className="small ink2">
-          No account yet? <Link to="/signup">Sign up</Link>
+          New here? <Link to="/signup">Sign up</Link>
         </p>
       </AuthFrame>
     );
@@ -74,7 +75,7 @@ export function ForgotPasswordPage() {
           type="submit"
           look="primary"
           size="large"
-          blocked={busy ? 'The mail is being sent.' : complete ? null : 'The address of your account is needed.'}
+          blocked={busy ? 'The mail is being sent.' : complete ? null : 'Your e-mail address is needed.'}
         >
           Send the link
         </Button>

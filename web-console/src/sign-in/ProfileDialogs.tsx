@@ -13,6 +13,7 @@ import { Field } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { PlainField } from '../ui/FormFields';
 import { PasswordField } from '../ui/PasswordField';
+import { bareAddress } from '../lib/typed/address';
 
 interface Props {
   me: Me;
@@ -92,7 +93,7 @@ export function EmailDialog({ onClose }: Props): ReactElement {
   // Null until a code is sent.
   const [code, setCode] = useState<string | null>(null);
   const submit = async (): Promise<void> => {
-    const body = { email, current_password: password };
+    const body = { email: bareAddress(email), current_password: password };
     if (code === null) {
       await api.POST('/v1/me/actions/change-email', { body });
       setCode('');

@@ -106,7 +106,7 @@ function SecondFactor({ me }: { me: Me }): ReactElement {
         />
       )}
       <p className="small">
-        <Link to="/">Back to your account</Link>
+        <Link to="/">Back to the console</Link>
       </p>
     </>
   );

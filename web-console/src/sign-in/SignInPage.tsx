@@ -1,7 +1,7 @@
 import { Switch } from '@mantine/core';
 import { useParams } from '@tanstack/react-router';
 import { type FormEvent, type ReactElement, useState } from 'react';
-import { api } from '../api/client';
+import { api, body } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import { usePrincipal } from '../api/resources';
@@ -16,8 +16,9 @@ import { FormDialog } from '../ui/FormDialog';
 import { PlainField } from '../ui/FormFields';
 import { PageHead, Section } from '../ui/Page';
 import { Loading } from '../ui/states';
-import { type SignInPolicy, type Sso, useSignInPolicy, useSso } from './api';
+import { type SignInPolicy, type Sso, type SsoTest, useSignInPolicy, useSso } from './api';
 import { BUSY } from './parts';
+import { SsoTestResult } from './SsoTestResult';
 
 interface Props {
   org: string;
@@ -85,6 +86,7 @@ function RemoveDialog({
 
 function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   const call = useSignInChange();
+  const refresh = useRefresh();
   const stored = {
     issuer: sso.issuer ?? '',
     client_id: sso.client_id ?? '',
@@ -94,6 +96,21 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   const [edit, setEdit] = useState<Edit<typeof stored> | null>(null);
   const [removing, setRemoving] = useState(false);
   const { form, etag } = edit ?? { form: stored, etag: sso.etag };
+  const [tested, setTested] = useState<{ form: typeof stored; test: SsoTest } | null>(null);
+  // A result counts only until the next edit.
+  const test = tested?.form === form ? tested.test : null;
+  const secret = form.client_secret.trim() || undefined;
+  const runTest = async (): Promise<SsoTest> => {
+    setTested(null);
+    const answer = body(
+      await api.POST('/v1/orgs/{org}/sso/actions/test', {
+        params: { path: { org } },
+        body: { ...form, client_secret: secret },
+      }),
+    );
+    setTested({ form, test: answer });
+    return answer;
+  };
   const reasons = call.error?.fieldReasons ?? {};
   const set = (name: keyof typeof stored, text: string): void => {
     if (!readOnly) setEdit({ etag, form: { ...form, [name]: text } });
@@ -106,15 +123,16 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   const save = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (blocked) return;
-    const done = await call.run(async () => {
+    await call.run(async () => {
+      if (secret && !test && (await runTest()).result === 'refused') return;
       await api.PUT('/v1/orgs/{org}/sso', {
         params: { path: { org }, header: { 'If-Match': etag } },
-        body: { ...form, client_secret: form.client_secret.trim() || undefined },
+        body: { ...form, client_secret: secret },
       });
+      await refresh('sso');
+      setEdit(null);
+      noteDone('The provider is saved.');
     });
-    if (!done) return;
-    setEdit(null);
-    noteDone('The provider is saved.');
   };
   return (
     <Section title="Single sign-on" aside={sso.configured ? 'through your OpenID Connect provider' : 'no provider yet'}>
@@ -155,7 +173,7 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
           error={reasons.client_secret}
           help={
             sso.configured
-              ? 'Leave it empty to keep the stored one. Another issuer or client needs it again.'
+              ? 'Leave it empty to keep the stored one. A test, or another issuer or client, needs it again.'
               : 'It is never shown again.'
           }
         >
@@ -187,9 +205,20 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
           error={reasons.required_domain}
           onChange={(text) => set('required_domain', text)}
         />
+        {test ? <SsoTestResult test={test} /> : null}
         <div className="line wrap">
           <Button type="submit" look="primary" blocked={blocked}>
-            Save provider
+            {test?.result === 'refused' ? 'Save anyway' : 'Save provider'}
+          </Button>
+          <Button
+            blocked={readOnly ?? (call.busy ? BUSY : null)}
+            onClick={() =>
+              void call.run(async () => {
+                await runTest();
+              })
+            }
+          >
+            Test connection
           </Button>
           {sso.configured ? (
             <Button
@@ -287,7 +316,11 @@ export function SignInPage(): ReactElement {
   const failure = sso.error ?? policy.error;
   return (
     <>
-      <PageHead title="Sign-in" tab="Sign-in" facts={readOnly ?? 'How members sign in to this organisation.'} />
+      <PageHead
+        title="Sign-in security"
+        tab="Sign-in security"
+        facts={readOnly ?? 'How members sign in to this organisation.'}
+      />
       {sso.data && policy.data ? (
         <div key={org}>
           <Provider org={org} sso={sso.data} policy={policy.data} readOnly={readOnly} />

@@ -1,19 +1,24 @@
-import { Link, useParams } from '@tanstack/react-router';
+import { Link, Navigate, useParams } from '@tanstack/react-router';
 import { type ReactElement, useEffect } from 'react';
 import { asApiError } from '../api/error';
 import { useMe } from '../api/queries';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { isSignedOut, Sheet, SsoButton, ssoLoginUrl } from './parts';
+import { rememberSso } from './last-sso';
 
 /** An organisation's sign-in URL. It asks before it ends a session, so that a link alone signs nobody out. */
 export function SsoStartPage(): ReactElement {
   const { org } = useParams({ from: '/sso/$org' });
   const me = useMe();
-  const path = `/orgs/${encodeURIComponent(org)}`;
+  // The provider leads back here, so that only a sign-in that worked is remembered.
+  const path = `/sso/${encodeURIComponent(org)}`;
+  const arrived = me.data?.sign_in.sso_organization_id === org;
   const noSession = isSignedOut(me.error);
   useEffect(() => {
     if (noSession) window.location.replace(ssoLoginUrl(org, path));
-  }, [noSession, org, path]);
+    else if (arrived) rememberSso(org);
+  }, [noSession, arrived, org, path]);
+  if (arrived) return <Navigate to="/" search={{ org }} replace />;
   return (
     <Sheet title="Single sign-on">
       {noSession || me.isPending ? (

@@ -4,6 +4,7 @@ import type { components } from '../api/schema';
 import { useQuery } from '../api/use-query';
 
 export type Sso = components['schemas']['Sso'];
+export type SsoTest = components['schemas']['SsoTest'];
 export type SignInPolicy = components['schemas']['SignInPolicy'];
 export type SecondFactorSecret = components['schemas']['SecondFactorSecret'];
 

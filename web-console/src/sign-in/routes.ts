@@ -21,6 +21,12 @@ export const profile = createRoute({
   component: lazyRouteComponent(() => import('./ProfilePage'), 'ProfilePage'),
 });
 
+export const ssoFind = createRoute({
+  getParentRoute: () => root,
+  path: '/sso',
+  component: lazyRouteComponent(() => import('./SsoFindPage'), 'SsoFindPage'),
+});
+
 export const ssoStart = createRoute({
   getParentRoute: () => root,
   path: '/sso/$org',

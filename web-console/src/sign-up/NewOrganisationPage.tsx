@@ -56,7 +56,7 @@ export function NewOrganisationPage(): ReactElement {
       <p className="lead">It has its own members, projects and accounts. You become its owner.</p>
       <NewOrganisationForm />
       <p className="small ink2" style={{ marginTop: 14 }}>
-        <Link to="/">Back to your account</Link>
+        <Link to="/">Back to the console</Link>
       </p>
     </AuthFrame>
   );

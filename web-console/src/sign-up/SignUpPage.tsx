@@ -10,6 +10,7 @@ import { AuthFrame } from '../ui/AuthFrame';
 import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Field } from '../ui/Field';
+import { bareAddress } from '../lib/typed/address';
 
 export function SignUpPage() {
   const navigate = useNavigate();
@@ -20,7 +21,7 @@ export function SignUpPage() {
     validateInputOnBlur: true,
     validate: {
       email: (value) =>
-        /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(value.trim()) || /^[^\s@]+@localhost$/.test(value.trim())
+        /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(bareAddress(value)) || /^[^\s@]+@localhost$/.test(bareAddress(value))
           ? null
           : value === ''
             ? 'An e-mail address is needed; the code goes there.'
@@ -36,7 +37,7 @@ export function SignUpPage() {
       const signup = body(
         await api.POST('/v1/signup', {
           body: {
-            email: values.email.trim(),
+            email: bareAddress(values.email),
             ...(values.organization_name.trim() ? { organization_name: values.organization_name.trim() } : {}),
           },
         }),
@@ -71,12 +72,12 @@ export function SignUpPage() {
           )}
         </Field>
         <TermsNotice />
-        <Button type="submit" look="primary" size="large" blocked={busy ? 'The account is being created.' : null}>
+        <Button type="submit" look="primary" size="large" blocked={busy ? 'The code is being sent.' : null}>
           {busy ? 'Creating account' : 'Create account'}
         </Button>
         {failure && Object.keys(failure.fieldReasons).length === 0 ? <ErrorLine error={failure} /> : null}
         <p className="small ink2">
-          Have an account? <a href="/auth/login?redirect=%2F">Sign in</a>
+          Signed up already? <a href="/auth/login?redirect=%2F">Sign in</a>
         </p>
         <PriceSummary />
       </form>

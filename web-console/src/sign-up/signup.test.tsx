@@ -54,7 +54,7 @@ it('asks for a new password and says the same for every address', async () => {
   const { api, user } = renderApp('/forgot-password', signedOut());
   await user.type(await screen.findByLabelText('E-mail'), 'ines@meridian-freight.example');
   await user.click(screen.getByRole('button', { name: 'Send the link' }));
-  expect(await screen.findByRole('heading', { name: 'Look into your mail' })).toBeTruthy();
+  expect(await screen.findByRole('heading', { name: 'Check your mail' })).toBeTruthy();
   expect(ownCalls(api.calls)).toEqual(['POST /v1/password-reset']);
 });
 

@@ -119,7 +119,12 @@ function usage({ query: { from = '', to = '', granularity, meter, group_by } }: 
 }
 
 export const billingRoutes = [
-  routes('/v1', { 'GET /plans': () => ({ data: PLANS }) }),
+  routes('/v1', {
+    'GET /plans': () => ({ data: PLANS }),
+    'GET /plans/estimates': () => ({
+      data: PLANS.map(({ key, currency, price }) => ({ plan: key, currency, total: price, lines: [] })),
+    }),
+  }),
   routes(ORG, {
     'GET /limits': limits,
     'GET /subscription': ({ state }) => subscription(state.billing),

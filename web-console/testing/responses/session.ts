@@ -85,6 +85,7 @@ export const sessionRoutes = [
       expires_at: iso(now + DAY),
     }),
     'POST /signup/{signup}/verify': () => ({ login_url: '/auth/login?redirect=%2F' }),
+    'POST /sso-links': () => null,
     'POST /password-reset': ({ body }) => ({ email: body.email }),
   }),
   routes('/v1/me/second-factor/actions', {
@@ -98,6 +99,7 @@ export const sessionRoutes = [
   routes(ORG, {
     'GET /sign-in-policy': () => POLICY,
     'GET /sso': sso,
+    'POST /sso/actions/test': () => ({ result: 'accepted', answer: 'HTTP 400: invalid_grant' }),
     'PUT /sso': (call) => {
       call.state.signIn.provider = { issuer: String(call.body.issuer), client_id: String(call.body.client_id) };
       return sso(call);

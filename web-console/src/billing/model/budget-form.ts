@@ -5,10 +5,10 @@ import { EMPTY, problemsOf, required, value, valueOf } from '../../lib/typed/rea
 import { EFFECTS } from './standing';
 
 export const BUDGET_ACTIONS: readonly { value: BudgetAction; label: string; means: string }[] = [
-  { value: 'alert', label: 'Only mail', means: 'Clients are not affected.' },
+  { value: 'alert', label: 'Alert only', means: 'Clients are not affected.' },
   {
     value: 'throttle',
-    label: 'Slow down',
+    label: 'Throttle',
     means: 'Each account publishes at most 100 messages and 100 KiB a second on each node; reading goes on.',
   },
   { value: 'block_growth', label: 'Stop storing', means: EFFECTS.block_growth },

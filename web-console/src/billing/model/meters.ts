@@ -1,5 +1,5 @@
 import type { PlanMeter } from '../billing-types';
-import { bytes, count, shortCount } from '../../lib/format';
+import { count, shortCount } from '../../lib/format';
 import { unitPrice } from '../../lib/money';
 
 interface MeterWords {
@@ -8,6 +8,14 @@ interface MeterWords {
   /** The raw unit, in the plural. */
   unit: string;
   rounded: (raw: bigint) => string;
+}
+
+const DECIMAL_UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB', 'EB'];
+
+/** Usage is shown in the decimal units that prices and invoices have. */
+function bytes(raw: bigint): string {
+  const step = Math.min(Math.floor((String(raw).length - 1) / 3), DECIMAL_UNITS.length - 1);
+  return `${decimalText(`${raw}e-${3 * step}`, 2)} ${DECIMAL_UNITS[step]}`;
 }
 
 const byteHours = (raw: bigint) => `${bytes(raw / 3600n)}-hours`;
