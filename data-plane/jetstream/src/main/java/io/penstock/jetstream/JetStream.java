@@ -29,6 +29,7 @@ import io.penstock.jetstream.host.DroppedPublishes;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.host.Redirects;
 import io.penstock.jetstream.loop.clock.ClockWatch;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import io.penstock.jetstream.mqtt.node.NodeSessions;
@@ -496,6 +497,11 @@ public final class JetStream implements AutoCloseable {
         @Override
         public byte[] refusal(String subject) {
             return JsApi.notEnabled(subject);
+        }
+
+        @Override
+        public List<String> equivalentSubjects(String account, String subject) {
+            return Redirects.equivalents(hosts.accounts().formerNames(account), subject);
         }
     }
 }

@@ -99,4 +99,15 @@ class ClusterSourcingTest {
         cluster.nodes.run(5 * SECOND);
         assertThat(cluster.info("M").at("/state/messages").asInt()).isOne();
     }
+
+    @Test
+    void refusesAFailoverMirrorWhileANodeRunsThePreviousRelease() {
+        cluster.nodes.version("n3", 9);
+        cluster.awaitGroups(3);
+        String mirror = json("{'name':'M','mirror':{'name':'O'},'metadata':{'penstock.failover':'true'}}");
+        assertThat(cluster.api("STREAM.CREATE.M", mirror)
+                        .at("/error/description")
+                        .asText())
+                .contains("failover mirrors need all servers");
+    }
 }

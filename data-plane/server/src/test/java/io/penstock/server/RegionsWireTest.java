@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
+import io.nats.client.ConsumerContext;
+import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,8 @@ class RegionsWireTest {
             bucketsAndBackupsWorkFromTheOtherRegion();
             anEdgeOfOneRegionExchangesMessagesWithTheOther();
             clientsSeeNoRequestBetweenRegions();
+            aWorkerKeepsItsPositionAndItsPermissionsInAFailover();
+            bucketsKeepTheirNamesInAFailover();
             aMirrorTakesOverFromADeadRegion();
             theReturnShowsAConflictAndKeepsBothCopies();
             claimsCloseARegion();
@@ -220,6 +225,88 @@ class RegionsWireTest {
         all.unsubscribe();
         assertThat(cli(false, west, "sub orders.> --queue=_sys_penstock_publish_x --count=1"))
                 .containsIgnoringCase("permissions violation");
+    }
+
+    private void failOverToTheEast(String origin, String mirror) throws Exception {
+        inEast.stream(
+                mirror, "'mirror':{'name':'" + origin + "'},'num_replicas':3,'metadata':{'penstock.failover':'true'}");
+        inEast.await(
+                "STREAM.INFO." + mirror,
+                "/state/last_seq",
+                inWest.require("STREAM.INFO." + origin, "").at("/state/last_seq"));
+        inEast.require("STREAM.PROMOTE." + mirror, "");
+        inWest.await("STREAM.INFO." + origin, "/cluster/name", "east");
+        inWest.require("STREAM.DELETE." + origin, "");
+        awaitRegions();
+    }
+
+    private void aWorkerKeepsItsPositionAndItsPermissionsInAFailover() throws Exception {
+        String settings = "'subjects':['job'],'retention':'workqueue'";
+        inWest.stream("JOBS", settings);
+        inWest.consumer("JOBS", "c", "'max_deliver':5");
+        inWest.publish("job", 1, 3);
+        identities.addUser(
+                "worker",
+                List.of(
+                        "$JS.API.*.INFO.JOBS",
+                        "$JS.API.*.INFO.JOBS.c",
+                        "$JS.API.CONSUMER.MSG.NEXT.JOBS.c",
+                        "$JS.ACK.JOBS.c.>"),
+                List.of());
+        ConsumerContext worker = connect(west, "worker").nats().getConsumerContext("JOBS", "c");
+        worker.next(TestingSites.PATIENCE).ackSync(TestingSites.PATIENCE);
+
+        failOverToTheEast("JOBS", "JOBS_EAST");
+        for (String verb : List.of("CREATE", "UPDATE")) {
+            JsonNode declared = inWest.require("STREAM." + verb + ".JOBS", "{'name':'JOBS'," + settings + "}");
+            assertThat(declared.at("/config/name").asText()).isEqualTo("JOBS");
+            assertThat(declared.at("/config/num_replicas").asInt()).isEqualTo(3);
+        }
+        Message job = worker.next(TestingSites.PATIENCE);
+        assertThat(TestingClient.text(job)).isEqualTo("2");
+        job.ackSync(TestingSites.PATIENCE);
+
+        identities.addUser("denied", List.of(), List.of("$JS.API.STREAM.PURGE.JOBS"));
+        CompletableFuture<String> refusal = new CompletableFuture<>();
+        ErrorListener listener = new ErrorListener() {
+            @Override
+            public void errorOccurred(Connection connection, String error) {
+                refusal.complete(error);
+            }
+        };
+        west.allowError("Publish Violation");
+        Connection denied = Nats.connect(Options.builder()
+                .server("nats://127.0.0.1:" + west.port("nats"))
+                .connectionTimeout(TestingSites.PATIENCE)
+                .authHandler(Nats.credentials(identities.credentials("denied").toString()))
+                .errorListener(listener)
+                .build());
+        try (TestingClient client = new TestingClient(denied)) {
+            client.nats().publish("$JS.API.STREAM.PURGE.JOBS_EAST", "_INBOX.purge", new byte[0]);
+            await("the purge to be refused", refusal::isDone);
+        }
+        assertThat(refusal.join()).containsIgnoringCase("permissions violation");
+        inEast.awaitMessages("JOBS", 1);
+        inEast.require("STREAM.DELETE.JOBS_EAST", "");
+    }
+
+    private void bucketsKeepTheirNamesInAFailover() throws Exception {
+        west("kv add F");
+        west("kv put F key old");
+        failOverToTheEast("KV_F", "KV_F_EAST");
+        assertThat(west("kv get F key --raw")).isEqualTo("old");
+        west("kv update F key new 1");
+        assertThat(west("kv history F key")).contains("new").doesNotContain("old");
+        inEast.require("STREAM.DELETE.KV_F_EAST", "");
+
+        west("object add F");
+        west("object put F file --no-progress");
+        failOverToTheEast("OBJ_F", "OBJ_F_EAST");
+        west("object get F file --output=moved --no-progress");
+        assertThat(directory.resolve("moved")).hasSameBinaryContentAs(directory.resolve("file"));
+        west("object rm F file -f");
+        inEast.awaitMessages("OBJ_F", 1);
+        inEast.require("STREAM.DELETE.OBJ_F_EAST", "");
     }
 
     private void aMirrorTakesOverFromADeadRegion() throws Exception {

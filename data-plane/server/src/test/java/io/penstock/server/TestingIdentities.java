@@ -9,6 +9,7 @@ import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
+import io.penstock.claims.Permissions;
 import io.penstock.claims.Registered;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
@@ -45,8 +46,18 @@ final class TestingIdentities {
     }
 
     private void user(String name, NKeyPair of) throws IOException {
+        user(name, of, UserLimits.UNLIMITED);
+    }
+
+    /** Writes {@code <name>.creds} for a user of the account with JetStream who has these rights to publish. */
+    void addUser(String name, List<String> allow, List<String> deny) throws IOException {
+        Permissions permissions = new Permissions(new Permissions.Rules(allow, deny), Permissions.Rules.NONE, null);
+        user(name, account, UserLimits.UNLIMITED.withPermissions(permissions));
+    }
+
+    private void user(String name, NKeyPair of, UserLimits limits) throws IOException {
         NKeyPair user = pair(KeyType.USER);
-        UserClaims claims = UserClaims.of(user.publicKey(), name, "", UserLimits.UNLIMITED, List.of());
+        UserClaims claims = UserClaims.of(user.publicKey(), name, "", limits, List.of());
         Files.write(credentials(name), CredentialsFile.write(sign(claims, of), user.seed()));
     }
 

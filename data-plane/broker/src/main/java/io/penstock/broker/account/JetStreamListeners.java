@@ -53,4 +53,15 @@ public final class JetStreamListeners {
         Iterator<AccountListener> all = listeners.iterator();
         return all.hasNext() ? all.next().refusal(subject) : null;
     }
+
+    /** As {@link AccountListener#equivalentSubjects}. */
+    public List<String> equivalentSubjects(Account account, String subject) {
+        for (AccountListener listener : listeners) {
+            List<String> subjects = listener.equivalentSubjects(account.name(), subject);
+            if (!subjects.isEmpty()) {
+                return subjects;
+            }
+        }
+        return List.of();
+    }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,10 @@ public final class PublishGuard {
 
     private final Permissions permissions;
     private final Predicate<String> deniedIndirectly;
+
+    /** Null for a user without denials. Its answers are not cached, because a promotion changes them. */
+    private final Predicate<String> deniedUnderOtherName;
+
     private final SubscriptionMemory memory;
     private final byte[][] subjects = new byte[CACHED][];
     private final boolean[] answers = new boolean[CACHED];
@@ -47,13 +52,24 @@ public final class PublishGuard {
      * @param ofUser whose denials also hold for the subjects behind {@code $MQTT.send.} and behind the API of this
      *     server's JetStream domain
      * @param domain null for none
+     * @param equivalents gives the subjects that JetStream treats alike; a denial of one holds for all
      */
-    public PublishGuard(Permissions permissions, Permissions ofUser, String domain, SubscriptionMemory memory) {
+    public PublishGuard(
+            Permissions permissions,
+            Permissions ofUser,
+            String domain,
+            SubscriptionMemory memory,
+            Function<String, List<String>> equivalents) {
         PublishRights denials =
                 new PublishRights(false, List.of(), ofUser.publish().deny());
         this.deniedIndirectly = subject -> subject.startsWith(MqttTopics.SEND_PREFIX)
                 ? !denials.allows(subject.substring(MqttTopics.SEND_PREFIX.length()))
                 : domain != null && !denials.allows(LinkRules.withoutDomain(subject, domain));
+        this.deniedUnderOtherName = denials.allowsAll()
+                ? null
+                : subject ->
+                        !equivalents.apply(domain == null ? subject : LinkRules.withoutDomain(subject, domain)).stream()
+                                .allMatch(denials::allows);
         this.memory = memory;
         this.permissions = permissions;
     }
@@ -67,7 +83,15 @@ public final class PublishGuard {
             answers[slot] = permissions.canPublish(subject) && !deniedIndirectly.test(subject);
             subjects[slot] = length <= LONGEST_CACHED ? cached : null;
         }
-        return answers[slot] || (!replies.isEmpty() && takeReply(cached, now));
+        return (answers[slot] && !isDeniedUnderOtherName(cached)) || (!replies.isEmpty() && takeReply(cached, now));
+    }
+
+    private boolean isDeniedUnderOtherName(byte[] subject) {
+        return deniedUnderOtherName != null
+                && subject.length > 1
+                && subject[0] == '$'
+                && subject[1] == 'J'
+                && deniedUnderOtherName.test(new String(subject, StandardCharsets.ISO_8859_1));
     }
 
     private boolean takeReply(byte[] subject, long now) {

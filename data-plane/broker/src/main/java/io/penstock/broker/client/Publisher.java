@@ -67,7 +67,11 @@ public final class Publisher {
         connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
         unbind();
         guard = new PublishGuard(
-                permissions, permissions, connection.context.node().identity().domain(), connection.memory);
+                permissions,
+                permissions,
+                connection.context.node().identity().domain(),
+                connection.memory,
+                subject -> connection.context.jetStream().equivalentSubjects(bound, subject));
         management = connection.identity().management();
         mayUseConnectors = ConnectorSubjects.areOpenTo(connection.identity());
         guarded = !permissions.publishesFreely();

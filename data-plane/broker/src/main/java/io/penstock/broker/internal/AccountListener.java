@@ -1,5 +1,7 @@
 package io.penstock.broker.internal;
 
+import java.util.List;
+
 /**
  * Is told of accounts for which JetStream is enabled. Calls come in order for one account, from any thread, and must
  * not block.
@@ -27,5 +29,10 @@ public interface AccountListener {
      */
     default byte[] refusal(String subject) {
         return null;
+    }
+
+    /** The subjects that JetStream treats like this one, because a promoted stream has several names. */
+    default List<String> equivalentSubjects(String account, String subject) {
+        return List.of();
     }
 }

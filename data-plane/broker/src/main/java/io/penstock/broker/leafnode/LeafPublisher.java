@@ -88,7 +88,11 @@ final class LeafPublisher {
         cluster = bytes(link.peerCluster());
         Permissions inbound = agreed.rules().inbound();
         guard = new PublishGuard(
-                inbound, link.permissions(), link.context.identity().domain(), memory);
+                inbound,
+                link.permissions(),
+                link.context.identity().domain(),
+                memory,
+                subject -> link.context.clients().jetStream().equivalentSubjects(account, subject));
         guardsAll = !inbound.publish().allow().isEmpty()
                 || !inbound.publish().deny().stream().allMatch(subject -> subject.startsWith("$"));
     }
