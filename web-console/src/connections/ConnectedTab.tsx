@@ -50,7 +50,7 @@ const COLUMNS: Column<Connection>[] = [
   {
     id: 'user',
     header: 'User',
-    cellClassName: 'mono break',
+    cellClassName: 'break',
     sortFirst: 'asc',
     cell: (row) => <UserName credential={row.credential} />,
   },

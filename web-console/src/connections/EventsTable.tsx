@@ -57,7 +57,7 @@ export function EventsTable({ account, events, caption, brief }: Props) {
         cellClassName: 'client-cell',
         cell: (row) => (
           <span className="two-lines">
-            <span className="mono cut">
+            <span className="cut">
               <UserName credential={row.credential} />
             </span>
             <span className="tiny ink3 cut">{clientName(row)}</span>

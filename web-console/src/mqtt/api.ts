@@ -10,7 +10,7 @@ export type Device = S['MqttDevice'];
 export type Session = S['MqttSession'];
 export type Retained = S['MqttRetained'];
 
-const DEVICE_CHANGES = ['mqtt', 'users', 'groups', 'account', 'relations'];
+const DEVICE_CHANGES = ['mqtt', 'users', 'groups', 'account', 'streams'];
 
 export function useStatus(account: string) {
   return useList(['mqtt', account, 'status'], async () =>
