@@ -54,6 +54,6 @@ it.each([
   const { router, user } = renderApp(`${A}/connect`);
   await user.click(await screen.findByRole('button', { name: /Open command palette/ }));
   await user.type(await screen.findByRole('combobox', { name: 'Go to or run' }), typed);
-  await user.click(within(screen.getByRole('listbox', { name: 'Results' })).getAllByRole('option')[0]!);
+  await user.click(within(screen.getByRole('listbox', { name: 'Results' })).getAllByRole('option')[0] as HTMLElement);
   await waitFor(() => expect(router.state.location.href).toBe(address));
 });
