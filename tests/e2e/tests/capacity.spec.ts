@@ -1,4 +1,5 @@
 import { test } from '@playwright/test';
+import { goThrough } from '../support/navigation.ts';
 import { apiTenant, expect } from '../support/tenants.ts';
 
 test('what is left equals the refusal, a reserving stream is restored, and a full one is a finding', async ({
@@ -14,6 +15,8 @@ test('what is left equals the refusal, a reserving stream is restored, and a ful
   await who.goto('');
   await expect(page.getByText(/used, 8.38 GiB reserved, 1.61 GiB of 10 GiB left/)).toBeVisible();
   await expect(page.getByText(/^1 stream, 0 consumers/)).toBeVisible();
+  await goThrough(page, 'Organisation', 'Limits');
+  await expect(page.getByRole('list', { name: 'Shares of file storage' })).toContainText('8.38 GiB reserved');
   await who.goto('/settings');
   await expect(page.getByRole('row', { name: /^File storage/ })).toContainText(/8.38 GiB.*1.61 GiB/);
 

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { useHere } from '../frame/here';
 import { slugProblem } from '../lib/roles';
+import { bareAddress } from '../lib/typed/address';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
@@ -61,7 +62,9 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
   const isKept = (field: ChannelField) => field.secret && channel && typed.url === before.url;
   const empty = fields.find((field) => !typed[field.name] && !isKept(field));
   const changes = Object.fromEntries(
-    fields.filter((field) => typed[field.name] !== before[field.name]).map((field) => [field.name, typed[field.name]]),
+    fields
+      .filter((field) => typed[field.name] !== before[field.name])
+      .map((field) => [field.name, field.name === 'email' ? bareAddress(typed.email) : typed[field.name]]),
   );
   const reasons = save.call.error?.fieldReasons ?? {};
   const act = channel ? 'Change channel' : 'Add channel';

@@ -93,12 +93,11 @@ export function AccountGauge({
         limits: account ? limitWords(storageLimit(account), room) : null,
         reading: bytes(room?.used ?? stored),
         facts: (
-          <>
-            {room?.reserved ? <div className="small">and {bytes(room.reserved)} reserved</div> : null}
-            <div className="small">
-              <span className="bold">{shortCount(messages)}</span> messages
-            </div>
-          </>
+          <div className="small">
+            {room?.reserved
+              ? `and ${bytes(room.reserved)} reserved`
+              : `${shortCount(messages)} ${String(messages) === '1' ? 'message' : 'messages'}`}
+          </div>
         ),
       }}
       outlets={outletsOf(id, overview)}

@@ -127,6 +127,8 @@ final class HealthRules {
         // An ephemeral consumer is often a replay, whose messages are old on purpose.
         boolean durable = consumer.info().isDurable();
         boolean behind = troubled && durable && ConsumerHealth.isBehind(consumer);
+        // Workers may pause between pulls, so only a blocked consumer is reported at once.
+        boolean blocked = "ack_window_full".equals(health.reason()) || "keys_blocked".equals(health.reason());
         String summary = health.message() + "." + waited(consumer);
         String advice =
                 "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.";
@@ -142,7 +144,7 @@ final class HealthRules {
         } else if (consumer.lag().isEmpty()) {
             verdicts.undecided(FindingKind.CONSUMER_STUCK, target, "");
             verdicts.undecided(FindingKind.CONSUMER_BEHIND, target, "");
-        } else if (behind || lasting) {
+        } else if (behind || lasting || blocked) {
             found(
                     FindingKind.CONSUMER_BEHIND,
                     behind ? Severity.WARNING : Severity.INFO,

@@ -43,6 +43,12 @@ class ProblemsTest {
     }
 
     @Test
+    void aFullAckWindowIsAdviceAtOnce() {
+        assertThat(check(account(0, stream("", "", behind(0, "", "stall_reason:'ack_window_full'")))))
+                .containsExactly("info consumer_behind C");
+    }
+
+    @Test
     void eachProblemOfAStreamIsFound() {
         Map.of(
                         "cluster:{replicas:[{offline:true}]}", "critical stream_unavailable S",
