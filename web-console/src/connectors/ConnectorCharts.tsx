@@ -10,7 +10,7 @@ import { whyBehind } from './why-behind';
 import { isInbound } from './words';
 
 const COPIED: LineSpec = { metric: 'acks', label: 'copied', look: 'filled' };
-const STORED: LineSpec = { metric: 'messages_in', label: 'stored in the stream', look: 'dashed' };
+const STORED: LineSpec = { metric: 'messages_in', label: 'published', look: 'dashed' };
 const RETRIED: LineSpec = { metric: 'redeliveries', label: 'redelivered', look: 'warning' };
 const INBOUND: ChartSpec = { title: 'Messages per second', lines: [COPIED], show: rate };
 const OUTBOUND: ChartSpec = { ...INBOUND, lines: [COPIED, STORED, RETRIED] };

@@ -23,6 +23,7 @@ import {
   testConnector,
   useChangeDenied,
   useConnector,
+  useLiveStream,
 } from './api';
 import { ConnectorCharts } from './ConnectorCharts';
 import { Progress, Settings } from './ConnectorFacts';
@@ -39,7 +40,8 @@ export function ConnectorPage() {
 }
 
 function Detail({ connector }: { connector: Connector }) {
-  const { account_id: account, name, stream, paused, status } = connector;
+  const { account_id: account, name, paused, status } = connector;
+  const stream = useLiveStream(connector);
   const denied = useChangeDenied(connector.type);
   const [dialog, setDialog] = useState<'reset' | 'delete' | null>(null);
   const [skipping, setSkipping] = useState<Blocked | null>(null);
@@ -127,14 +129,14 @@ function Detail({ connector }: { connector: Connector }) {
           </Link>
         }
       >
-        <ConnectorCharts connector={connector} />
+        <ConnectorCharts connector={{ ...connector, stream }} />
       </Section>
       <div className="columns">
         <Section title="Settings">
           <Settings connector={connector} />
         </Section>
         <Section title="Progress">
-          <Progress connector={connector} />
+          <Progress connector={{ ...connector, stream }} />
         </Section>
       </div>
       {dialog ? <Confirm connector={connector} action={dialog} onClose={() => setDialog(null)} /> : null}

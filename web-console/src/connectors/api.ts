@@ -1,9 +1,11 @@
 import { api, body } from '../api/client';
 import { asApiError } from '../api/error';
+import { useRelations } from '../api/relations';
 import { useList } from '../api/resources';
 import type { components } from '../api/schema';
 import { usePages } from '../api/use-pages';
 import { useDenied } from '../frame/permissions';
+import { useOpenRegions } from '../regions/api';
 import { isInbound } from './words';
 
 type S = components['schemas'];
@@ -31,6 +33,12 @@ export function useConnector(account: string, connector: string) {
   return useList(['connectors', account, connector], async () =>
     body(await api.GET(ONE, { params: { path: { account, connector } } })),
   );
+}
+
+/** After a failover, a connector uses the promoted mirror of the stream in its settings. */
+export function useLiveStream({ account_id: account, id, stream }: Connector): string {
+  const relations = useRelations(account, {}, useOpenRegions(account).length > 1).data;
+  return relations?.nodes.find((node) => node.id === id)?.stream ?? stream;
 }
 
 /** Why the person may not change a connector of this type, or null. */

@@ -7,9 +7,9 @@ import { layOut, type Place } from './layout';
 import { cardHeight, MapCard } from './MapCard';
 import type { Selection } from './selection';
 
-const MIN_CARD = 164;
-const MAX_CARD = 240;
-const MIN_GAP = 80;
+const MIN_CARD = 160;
+const MAX_CARD = 216;
+const MIN_GAP = 72;
 const MAX_GAP = 170;
 const ARROW = 7;
 
@@ -70,7 +70,8 @@ export function Diagram({ account, selection: { cards, edges } }: { account: str
   const pitch = card + clamp((width - columns * card) / Math.max(1, columns - 1), MIN_GAP, MAX_GAP);
   const touches = (id: string) => (edge: RelationEdge) => edge.from === id || edge.to === id;
   return (
-    <div className="map-frame" ref={ref}>
+    <div className="map-frame">
+      <div ref={ref} />
       <div className="map-canvas" style={{ width: (columns - 1) * pitch + card, height }}>
         <svg aria-hidden="true">
           {routes.map(({ link, places: route }) => (

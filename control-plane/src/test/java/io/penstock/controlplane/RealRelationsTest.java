@@ -44,7 +44,7 @@ class RealRelationsTest extends ApiTest {
                 .text("device.id");
         Registry registry = new Registry(tenant);
         succeeded(registry.register("order", Registry.avro("id")));
-        succeeded(registry.bind("S", Map.of("filter", "s.orders", "schema", "order", "mode", "warn")));
+        succeeded(registry.bind("D", Map.of("filter", "dead", "schema", "order", "mode", "warn")));
         sampler.sampleNow(tenant.account());
 
         String path = tenant.accountPath() + "/relations";
@@ -54,11 +54,12 @@ class RealRelationsTest extends ApiTest {
                         "S mirror M",
                         "S source ALL",
                         "S snapshots Snapshot schedule",
-                        "order schema S",
+                        "order schema D",
                         "S consumer work",
                         "work dead_letters D",
                         "press device S");
-        assertThat(edges(tenant.api().get(path + "?filter%5Bstream%5D=D"))).containsExactly("work dead_letters D");
+        assertThat(edges(tenant.api().get(path + "?filter%5Bstream%5D=D")))
+                .containsExactly("order schema D", "work dead_letters D");
         assertThat(edges(tenant.api().get(path + "?filter%5Bdevice%5D=" + device)))
                 .containsExactly("press device S");
         RealClient.until(tenant.api(), path + "?filter%5Bstream%5D=M", "edges.0.lag_messages", "0");

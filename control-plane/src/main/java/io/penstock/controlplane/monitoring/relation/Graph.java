@@ -47,12 +47,12 @@ final class Graph {
         this.focus = focus;
     }
 
-    void addStream(StreamInfo info, StreamSummary summary) {
+    void addStream(StreamInfo info, StreamSummary summary, Health health) {
         String name = info.name();
         NodeKind kind = NodeKind.valueOf(summary.kind().toUpperCase(Locale.ROOT));
         String shown = kind == NodeKind.STREAM ? name : StreamKind.of(name).name(name);
         RelationNode node = new RelationNode(
-                streamId(name), kind, shown, name, info.region().orElse(null), summary.health(), summary.inRate());
+                streamId(name), kind, shown, name, info.region().orElse(null), health, summary.inRate());
         nodes.put(node.id(), node);
         if (!info.json().hasNonNull("superseded_by")) {
             info.subjects().forEach(subject -> subjects.add(subject, name));
@@ -94,7 +94,9 @@ final class Graph {
                         .mapToLong(one -> one.path("lag").asLong())
                         .sum())
                 : null;
-        add(origin, copy, new RelationEdge(origin.id(), copy.id(), kind, filters, rate, lag, null));
+        // A copy that takes everything and keeps up has its origin's rate.
+        Double flow = rate == null && filters.isEmpty() && "0".equals(lag) ? origin.rate() : rate;
+        add(origin, copy, new RelationEdge(origin.id(), copy.id(), kind, filters, flow, lag, null));
     }
 
     private Map<String, List<JsonNode>> byOrigin(JsonNode sources) {

@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.relation;
 
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.controlplane.activity.sample.ConsumerSummary;
+import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.InboundConnector;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.SampleBounds;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Reads an account's relations from the broker's list of streams, the database and the latest sample. Call it outside
@@ -82,8 +84,10 @@ class RelationReader {
 
         Graph graph = new Graph(stream);
         List<StreamSummary> summaries = Snapshots.between(listed, stored).streams();
+        Map<String, Health> stalled = stalledCopies(stored);
         for (int i = 0; i < summaries.size(); i++) {
-            graph.addStream(listed.streams().get(i).info(), summaries.get(i));
+            StreamSummary one = summaries.get(i);
+            graph.addStream(listed.streams().get(i).info(), one, stalled.getOrDefault(one.name(), one.health()));
         }
         if (!listed.streamsComplete()) {
             graph.markIncomplete(NodeKind.STREAM);
@@ -108,6 +112,13 @@ class RelationReader {
         }
         return graph.answer(
                 stream == null && device == null, stored.map(Snapshot::time).orElse(null), hidden);
+    }
+
+    /** Only a stream's status tells that its mirror or source is stalled, so this comes from the sample. */
+    private static Map<String, Health> stalledCopies(Optional<Snapshot> stored) {
+        return stored.map(Snapshot::streams).orElse(List.of()).stream()
+                .filter(stream -> "origin_stalled".equals(stream.health().reason()))
+                .collect(Collectors.toMap(StreamSummary::name, StreamSummary::health));
     }
 
     /** Those in trouble come first, in case the bound on edges cuts the list. */

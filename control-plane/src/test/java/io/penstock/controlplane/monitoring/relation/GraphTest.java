@@ -59,7 +59,8 @@ class GraphTest {
         Sample sample = Infos.sample(Infos.START, List.of(), stream);
         graph.addStream(
                 stream.info(),
-                Snapshots.between(sample, Optional.empty()).streams().getFirst());
+                Snapshots.between(sample, Optional.empty()).streams().getFirst(),
+                null);
         graph.addOrigins(stream.info());
     }
 
