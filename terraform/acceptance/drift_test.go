@@ -202,7 +202,7 @@ func (w *world) create(t, owner *testing.T, s scenario) *direct {
 			made = inner
 		}
 	}
-	w.values["id"] = api.Text(made, "id")
+	w.values["id"], w.values["own_group"] = api.Text(made, "id"), api.Text(made, "signing_key_group_id")
 	for label := range strings.SplitSeq(s.label, ",") {
 		w.values[label] = w.values["id"]
 		if k.ByName {

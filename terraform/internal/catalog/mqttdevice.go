@@ -2,8 +2,6 @@ package catalog
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -93,7 +91,7 @@ func planDevice(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 // checkStoredPassword warns of a password in the state that has ended or is about to be revoked. It plans no
 // rotation, because that would revoke the newer password, which the device may already use.
 func checkStoredPassword(ctx context.Context, env *engine.Env, state kind.Values) string {
-	jti := jwtID(textOf(state, "password"))
+	jti := jwtClaim(textOf(state, "password"), "jti")
 	if jti == "" || env.Ready() != nil {
 		return ""
 	}
@@ -111,24 +109,13 @@ func checkStoredPassword(ctx context.Context, env *engine.Env, state kind.Values
 			return subject + " was rotated or revoked outside Terraform and no longer works." + remedy
 		case api.Text(issuance, "revoke_at") != "":
 			return subject + " was rotated outside Terraform and stops working at " + api.Text(issuance, "revoke_at") + "." + remedy
+		case signedWithOldKey(ctx, env, textOf(state, "password"), issuance):
+			return subject + " was signed with a key that has been rotated, and stops working when the overlap ends." + remedy
 		default:
 			return ""
 		}
 	}
 	return subject + " is not among those issued to it." + remedy
-}
-
-// jwtID returns a JWT's jti, or "" for other text.
-func jwtID(token string) string {
-	parts := strings.Split(token, ".")
-	if len(parts) != 3 {
-		return ""
-	}
-	var claims api.Object
-	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil {
-		return ""
-	}
-	return api.Text(claims, "jti")
 }
 
 func createDevice(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, _ api.Object) (*api.Answer, error) {
