@@ -1,8 +1,8 @@
+import { readAsImported } from '../api/read-schema';
 import { useWrite } from '../api/use-write';
 import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { TerraformDialog } from '../ui/Terraform';
-import { readAsImported } from './api';
 
 export function SchemaTerraform({ account, name }: { account: string; name: string }) {
   const read = useWrite({ changes: [], send: () => readAsImported(account, name) });

@@ -1,5 +1,4 @@
 import { api, body } from '../api/client';
-import { asApiError } from '../api/error';
 import { ALL, useList } from '../api/resources';
 import type { components } from '../api/schema';
 import { usePages } from '../api/use-pages';
@@ -55,24 +54,6 @@ export function useVersion(account: string, subject: string, version: number | '
     // A form copies the latest version, so it must not get a cached one.
     gcTime: 0,
   });
-}
-
-/** Reads what a Terraform import reads: the latest version and the name's own settings, if it has any. */
-export async function readAsImported(account: string, subject: string) {
-  const path = { account, subject };
-  const [version, config] = await Promise.all([
-    api.GET(`${VERSIONS}/{version}`, { params: { path: { ...path, version: 'latest' } } }),
-    api.GET(`${REGISTRY}/config/{subject}`, { params: { path } }).catch((error: unknown) => {
-      if (asApiError(error).status !== 404) throw error;
-      return null;
-    }),
-  ]);
-  return {
-    account_id: account,
-    ...body(version),
-    compatibility: config?.data?.compatibilityLevel,
-    compatibility_policy: config?.data?.compatibilityPolicy,
-  };
 }
 
 export async function checkSchema(account: string, subject: string, schema: SchemaInput) {

@@ -1,7 +1,7 @@
 import { api, body } from '../api/client';
 import type { Page, PageQuery } from '../api/filled-page';
+import { readAsImported } from '../api/read-schema';
 import type { Account, Consumer, Project } from '../api/types';
-import { readAsImported } from '../terraform/read-schema';
 import { type Item, renderAll } from '../terraform/render';
 
 /** Reads every page of a list. */

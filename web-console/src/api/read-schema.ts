@@ -1,5 +1,5 @@
-import { api, body } from '../api/client';
-import { asApiError } from '../api/error';
+import { api, body } from './client';
+import { asApiError } from './error';
 
 const REGISTRY = '/v1/accounts/{account}/schema-registry';
 
