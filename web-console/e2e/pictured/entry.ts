@@ -10,11 +10,11 @@ export const ENTRY: readonly Shot[] = [
   } },
   { name: 'signup-errors', path: '/signup', state: 'signed-out', act: async (page) => {
     await page.getByLabel('Work e-mail').fill('ines@');
-    await page.getByRole('button', { name: 'Create account' }).click();
+    await page.getByRole('button', { name: 'Sign up' }).click();
   } },
   { name: 'verify', path: '/signup', state: 'signed-out', act: async (page) => {
     await page.getByLabel('Work e-mail').fill('ines@meridian-freight.example');
-    await page.getByRole('button', { name: 'Create account' }).click();
+    await page.getByRole('button', { name: 'Sign up' }).click();
     await page.getByLabel('Six-digit code').fill('4 1 9 0 7');
   } },
   { name: 'verify-link', path: '/verify?token=a-token-from-the-mail', state: 'signed-out' },
@@ -35,7 +35,7 @@ export const ENTRY: readonly Shot[] = [
   { name: 'not-found', path: '/nowhere' },
   { name: 'verify-wrong', before: (api) => onlyCode(api, '419072'), path: '/signup', state: 'signed-out', act: async (page) => {
     await page.getByLabel('Work e-mail').fill('ines@meridian-freight.example');
-    await page.getByRole('button', { name: 'Create account' }).click();
+    await page.getByRole('button', { name: 'Sign up' }).click();
     await page.getByLabel('Six-digit code').fill('419071');
     await page.getByRole('textbox', { name: 'Password' }).fill('a long enough password');
     await page.getByRole('button', { name: 'Confirm' }).click();

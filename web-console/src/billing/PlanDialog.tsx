@@ -52,8 +52,8 @@ function Charge({ org, preview }: { org: string; preview: SubscriptionPreview })
 function Allowances({ plan, preview }: { plan: Plan; preview: SubscriptionPreview }) {
   if (!preview.allowances?.length) return null;
   return (
-    <div>
-      <h3 className="label">Included for the rest of this month</h3>
+    <div className="stack" style={{ gap: 6 }}>
+      <h3 className="bold small">Included for the rest of this month</h3>
       <table className="amounts">
         <caption className="vh">Prorated allowances</caption>
         <tbody>

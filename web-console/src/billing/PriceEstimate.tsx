@@ -15,7 +15,7 @@ import type { Plan } from './billing-types';
 import { meterName } from './model/meters';
 import { PlanTable } from './PlanTable';
 
-const EXAMPLE = { egress: '40', stored: '4', replicas: '3', archive: '', connections: '100' };
+const EXAMPLE = { egress: '40 GB', stored: '4 GB', replicas: '3', archive: '', connections: '100' };
 const REPLICAS = ['1', '2', '3', '4', '5'].map((count) => ({ value: count, label: count }));
 const MAX_CONNECTIONS = 100_000_000;
 
@@ -77,10 +77,10 @@ export function PriceEstimate({ plans, action }: { plans: readonly Plan[]; actio
     <>
       <h2 className="h2">Estimate your month</h2>
       <div className="estimate-fields">
-        <SizeField label="Egress per month" unit="GB" placeholder="0" error={problems.egress} {...field('egress')} />
-        <SizeField label="Stored data" unit="GB" placeholder="0" error={problems.stored} {...field('stored')} />
+        <SizeField label="Egress per month" unit="GB" placeholder="0 GB" error={problems.egress} {...field('egress')} />
+        <SizeField label="Stored data" unit="GB" placeholder="0 GB" error={problems.stored} {...field('stored')} />
         <SelectField label="Replicas" options={REPLICAS} {...field('replicas')} />
-        <SizeField label="Archived data" unit="GB" placeholder="0" error={problems.archive} {...field('archive')} />
+        <SizeField label="Archived data" unit="GB" placeholder="0 GB" error={problems.archive} {...field('archive')} />
         <CountField label="Connections" placeholder="0" error={problems.connections} {...field('connections')} />
       </div>
       {error ? <ErrorLine error={asApiError(error)} /> : null}

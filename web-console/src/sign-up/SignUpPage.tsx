@@ -73,7 +73,7 @@ export function SignUpPage() {
         </Field>
         <TermsNotice />
         <Button type="submit" look="primary" size="large" blocked={busy ? 'The code is being sent.' : null}>
-          {busy ? 'Creating account' : 'Create account'}
+          {busy ? 'Signing up' : 'Sign up'}
         </Button>
         {failure && Object.keys(failure.fieldReasons).length === 0 ? <ErrorLine error={failure} /> : null}
         <p className="small ink2">

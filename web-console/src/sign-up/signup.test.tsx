@@ -29,7 +29,7 @@ it('goes on to the code, says what a wrong one means, and keeps address and sign
   const { api, router, user } = renderApp('/signup', signedOut());
   onlyCode(api, '419072');
   await user.type(await screen.findByLabelText('Work e-mail'), 'ines@meridian-freight.example');
-  await user.click(screen.getByRole('button', { name: 'Create account' }));
+  await user.click(screen.getByRole('button', { name: 'Sign up' }));
   await user.type(await screen.findByLabelText('Six-digit code'), '1 2 3 4 5 6');
   await user.type(screen.getByLabelText('Password'), 'correct horse battery');
   await user.click(screen.getByRole('button', { name: 'Confirm' }));
