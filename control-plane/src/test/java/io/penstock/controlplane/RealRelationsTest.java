@@ -58,11 +58,10 @@ class RealRelationsTest extends ApiTest {
                         "S consumer work",
                         "work dead_letters D",
                         "press device S");
-        assertThat(edges(tenant.api().get(path + "?filter%5Bstream%5D=D")))
+        assertThat(edges(tenant.api().get(path + "?filter[stream]=D")))
                 .containsExactly("order schema D", "work dead_letters D");
-        assertThat(edges(tenant.api().get(path + "?filter%5Bdevice%5D=" + device)))
-                .containsExactly("press device S");
-        RealClient.until(tenant.api(), path + "?filter%5Bstream%5D=M", "edges.0.lag_messages", "0");
+        assertThat(edges(tenant.api().get(path + "?filter[device]=" + device))).containsExactly("press device S");
+        RealClient.until(tenant.api(), path + "?filter[stream]=M", "edges.0.lag_messages", "0");
 
         ApiClient.Answer limited = ApiClient.withToken(base, tenant.token("developer", "streams:read"))
                 .get(path);
@@ -75,7 +74,7 @@ class RealRelationsTest extends ApiTest {
         tenant = Tenant.signedUp(base, "stranger");
         create("streams", Map.of("name", "S", "subjects", List.of("s.>")));
         assertThat(tenant.api().get(path).status()).isEqualTo(404);
-        assertThat(edges(tenant.api().get(tenant.accountPath() + "/relations?filter%5Bdevice%5D=" + device)))
+        assertThat(edges(tenant.api().get(tenant.accountPath() + "/relations?filter[device]=" + device)))
                 .isEmpty();
     }
 

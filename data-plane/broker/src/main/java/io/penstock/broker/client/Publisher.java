@@ -1,11 +1,11 @@
 package io.penstock.broker.client;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
-import io.penstock.broker.routing.ConnectorSubjects;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;

@@ -1,6 +1,7 @@
 package io.penstock.broker.leafnode;
 
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.client.PublishGuard;
 import io.penstock.broker.client.SubscriptionMemory;
@@ -8,7 +9,6 @@ import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
-import io.penstock.broker.routing.ConnectorSubjects;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.MqttMarks;

@@ -1,4 +1,4 @@
-package io.penstock.broker.routing;
+package io.penstock.broker.account;
 
 import io.penstock.broker.Identity;
 import io.penstock.broker.transport.Slice;
