@@ -213,7 +213,7 @@ test('publishers, workers and a watcher go on when their region is lost and the 
 
   const page = await who.goto('/streams/ORDERS_WEST');
   await page.getByRole('button', { name: 'Promote mirror' }).click();
-  await expect(page.getByRole('table', { name: 'Copied consumers' })).toContainText('Consumer java');
+  await expect(page.getByRole('table', { name: 'Copied consumers' })).toContainText('java');
   await expect(page.getByRole('dialog')).toContainText('Dead letters of go, picky will wait');
   await expect(page.getByRole('dialog').getByRole('link', { name: 'hook' })).toBeVisible();
   expect(await seriousFindings(page)).toEqual([]);

@@ -7,6 +7,7 @@ import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
 import { Field } from '../ui/Field';
 import { Note } from '../ui/states';
+import { Dependents } from '../streams/Relations';
 import { SubjectInput } from '../streams/SubjectInput';
 
 export function PromoteDialog({ mirror, onClose }: { mirror: Stream | KvBucket; onClose: () => void }) {
@@ -40,6 +41,15 @@ export function PromoteDialog({ mirror, onClose }: { mirror: Stream | KvBucket; 
           )}
         </Field>
       )}
+      {mirror.mirror && !mirror.mirror.external && !('history' in mirror) ? (
+        <Dependents
+          account={mirror.account_id}
+          stream={mirror.mirror.name}
+          except={mirror.name}
+          title={`These stay with ${mirror.mirror.name}`}
+          omit={['schema']}
+        />
+      ) : null}
       {dryRun.state === 'refused' ? (
         <Note tone="fault" role="status" title="This would be refused.">
           {dryRun.error.message}

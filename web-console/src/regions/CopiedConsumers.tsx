@@ -1,11 +1,15 @@
 import { useConsumers, useStreams } from '../api/queries';
-import type { Stream } from '../api/types';
+import type { Consumer, Stream } from '../api/types';
 import { count } from '../lib/format';
 import { streamTaking } from '../lib/stream-words';
-import { ImpactTable } from '../ui/DangerDialog';
+import { type Column, DataTable } from '../ui/DataTable';
 import { Note } from '../ui/states';
 
 const MOST_SHOWN = 8;
+const COLUMNS: Column<Consumer>[] = [
+  { id: 'name', header: 'Consumer', cellClassName: 'mono break', cell: ({ name }) => name },
+  { id: 'floor', header: 'Resumes after sequence', className: 'num', cell: (copy) => count(copy.ack_floor.stream_seq) },
+];
 
 /** The consumers that a promotion would resume, and what would stand in their way. */
 export function CopiedConsumers({ mirror }: { mirror: Stream }): React.ReactElement {
@@ -14,14 +18,18 @@ export function CopiedConsumers({ mirror }: { mirror: Stream }): React.ReactElem
   const stranded = copies.filter(
     ({ dead_letter_subject: subject }) => subject && streams?.missing_regions && !streamTaking(subject, streams.data),
   );
-  const rows = copies.slice(0, MOST_SHOWN).map((copy) => ({
-    what: `Consumer ${copy.name}`,
-    figure: `resumes after sequence ${count(copy.ack_floor.stream_seq)}`,
-  }));
-  if (copies.length > MOST_SHOWN) rows.push({ what: 'More consumers', figure: count(copies.length - MOST_SHOWN) });
+  const workers = copies.filter(({ name }) => !name.startsWith('connector-conn_'));
   return (
     <>
-      {rows.length ? <ImpactTable caption="Copied consumers" rows={rows} /> : null}
+      {workers.length ? (
+        <DataTable
+          caption="Copied consumers"
+          columns={COLUMNS}
+          rows={workers.slice(0, MOST_SHOWN)}
+          rowId={({ name }) => name}
+        />
+      ) : null}
+      {workers.length > MOST_SHOWN ? <p className="small ink3">and {count(workers.length - MOST_SHOWN)} more</p> : null}
       <CopyFailures mirror={mirror} />
       {stranded.length ? (
         <Note tone="watch" title="A dead-letter stream cannot be reached.">

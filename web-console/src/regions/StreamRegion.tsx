@@ -101,7 +101,8 @@ function FailoverDialog({ mirror, onClose }: { mirror: Stream; onClose: () => vo
     >
       <p>
         The mirror also copies the durable consumers of {mirror.mirror?.name}, and takes over that name when it is
-        promoted. The copies count towards the account’s limit. Failover cannot be turned off again.
+        promoted. The copies count towards the account’s limit. The mirror of a work queue or bucket drops what its
+        origin no longer has. Failover cannot be turned off again.
       </p>
     </FormDialog>
   );

@@ -52,6 +52,11 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
         noteDone([`Mirror ${mirror.name} promoted.`, behind].filter(Boolean).join(' '));
       }}
     >
+      {origin.data?.warning ? (
+        <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
+          {origin.data.warning}
+        </Note>
+      ) : null}
       {mirror.failover ? <CopiedConsumers mirror={mirror} /> : null}
       {mirror.mirror ? (
         <Dependents
@@ -61,11 +66,6 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
           title={mirror.failover ? 'These go along' : `These stay with ${mirror.mirror.name}`}
           omit={mirror.failover ? ['mirror', 'source'] : ['schema', 'device', 'dead_letters']}
         />
-      ) : null}
-      {origin.data?.warning ? (
-        <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
-          {origin.data.warning}
-        </Note>
       ) : null}
       {origin.error && !takeOver.isSuccess ? <ErrorLine error={asApiError(origin.error)} /> : null}
       <Field label="Subjects" optional help="Empty takes those of the origin.">

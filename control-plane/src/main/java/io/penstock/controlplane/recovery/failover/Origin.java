@@ -5,6 +5,7 @@ import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.annotation.Nullable;
 import java.util.Locale;
 
@@ -36,6 +37,9 @@ record Origin(
 
         @Nullable @Doc("What stays behind in the origin, in words; null for nothing.")
         String warning) {
+    /** The broker leaves out so many sequences when it promotes a KV bucket. */
+    private static final long SKIPPED_REVISIONS = 1_000_000;
+
     enum State {
         REACHABLE,
         UNREACHABLE,
@@ -68,7 +72,7 @@ record Origin(
                 mirror,
                 name + " cannot be reached and may hold acknowledged messages after sequence " + mirror.lastSeq() + "."
                         + known
-                        + " They are not copied later, and the promoted stream uses their sequence numbers again. If "
+                        + " They are not copied later, and the promoted stream may use their sequence numbers again. If "
                         + name
                         + " is only cut off, it takes messages from clients in its region until the regions are joined."
                         + " It keeps them all, so you can read them there when it is back.");
@@ -86,7 +90,11 @@ record Origin(
 
     /** What is left to say once the mirror is promoted. */
     Origin afterPromotion(StreamInfo promoted, StreamInfo origin) {
-        long copiedUpTo = Math.max(Long.parseLong(mirrorLastSeq), promoted.lastSeq());
+        long before = Long.parseLong(mirrorLastSeq);
+        boolean skipped = StreamKind.KV_BUCKET.holds(promoted.name())
+                && !promoted.formerNames().isEmpty()
+                && promoted.lastSeq() - before >= SKIPPED_REVISIONS;
+        long copiedUpTo = Math.max(before, promoted.lastSeq() - (skipped ? SKIPPED_REVISIONS : 0));
         long left = Math.max(0, origin.lastSeq() - copiedUpTo);
         return new Origin(
                 name,
