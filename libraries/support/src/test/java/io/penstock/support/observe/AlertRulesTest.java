@@ -48,7 +48,7 @@ class AlertRulesTest {
 
     @Test
     void theAlertsPageListsExactlyTheRules() throws IOException {
-        assertThat(found("Penstock[A-Z]\\w+", ROOT.resolve("docs/operations/alerts.md")))
+        assertThat(found("Penstock[A-Z]\\w+", ROOT.resolve("docs/operations/runbooks.md")))
                 .containsExactlyInAnyOrderElementsOf(
                         rules().stream().map(rule -> (String) rule.get("alert")).toList());
     }
