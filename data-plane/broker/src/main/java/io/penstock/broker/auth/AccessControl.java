@@ -18,6 +18,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: signatures and password hashes are checked on a small pool; everything about account JWTs happens on one
  * thread; questions to the system account are answered on another. None of it is done on an event loop.
+ *
+ * <p>Secrets are compared in constant time. Where passwords are hashed, an unknown user costs as much as a known one.
+ * If only the system account has users, the server stays open and other clients join {@code $G}.
+ * {@code authorization.timeout} covers the wait for {@code CONNECT}, not the check itself.
+ *
+ * <p>In a scope template, an entry that cannot be expanded is dropped from an allow list, and refuses the user in a
+ * deny list. An allow list that becomes empty allows nothing. The limits {@code subs} and {@code payload} default to 0
+ * in a user and to unlimited in a template. Only -1 means unlimited; a lower {@code conn}, {@code subs} or
+ * {@code payload} allows nothing. An unreadable network or time of day admits nobody, and an unknown restriction
+ * suspends the account. An expired account's exports stay in force.
  */
 public abstract sealed class AccessControl implements AutoCloseable permits ConfigAccess, OperatorAccess {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);

@@ -9,7 +9,11 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import java.util.List;
 
-/** Dead letters and redrives make the server store messages for somebody. That one must be allowed to do the same. */
+/**
+ * Dead letters and redrives make the server store messages for somebody. That one must be allowed to do the same.
+ *
+ * <p>Permissions are checked when the request is made and not again.
+ */
 public final class DeadLetterRights {
     private DeadLetterRights() {}
 

@@ -11,6 +11,10 @@ import java.util.function.Consumer;
 /**
  * Fetches archived messages for one reader, one at a time. The reader catches {@link NotCachedException}, calls
  * {@link #start} and repeats its step. Owned by the loop.
+ *
+ * <p>A step must not advance before its load succeeds. Up to 64 requests of an account on one loop may wait for the
+ * archive without delaying its other requests. Further ones apply back-pressure to the account's queue, or are refused
+ * at once if the last fetch failed. A hanging store can therefore delay that queue once, by 3.5 s.
  */
 public final class ArchiveFetch {
     /** Below the 5 s after which clients and other nodes give up a request. */

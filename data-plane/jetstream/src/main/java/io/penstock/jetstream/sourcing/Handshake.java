@@ -21,6 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Gets a consumer on the origin that begins behind the stream's position. It steps down for an older server, and finds out
  * how to go on when the origin was replaced. Owned by the loop.
+ *
+ * <p>The origin's identity changes when it is created again or restored, and when a memory stream with one replica
+ * restarts. The link then asks for a consumer that starts just after the time of its last message. A mirror stalls with
+ * {@code origin_recreated} unless the first such message lies behind its position.
  */
 final class Handshake {
     /** Ticks until a request is repeated. An origin that answers later than that is given more. */

@@ -9,6 +9,10 @@ package io.penstock.jetstream.state;
  *
  * Numbers are varints, the type is one byte; length counts what follows it. A record's time is the entry's time plus its
  * position in the entry, in nanoseconds.
+ *
+ * <p>A sliced {@code PURGE} ends with one more varint, the sequence where its search may begin. Nothing below it
+ * matches any more, so a release that ignores it reaches the same state. A {@code TICK} without a limit, as 0.1.0 wrote
+ * it, removes up to 10,000 messages.
  */
 public enum RecordType {
     /** Makes a stream; the id is that of the entry and position. Body: account, configuration. */

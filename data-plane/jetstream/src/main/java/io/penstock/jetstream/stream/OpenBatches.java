@@ -18,6 +18,9 @@ import java.util.function.Consumer;
 /**
  * The atomic batches of one stream that are not committed yet. They are only in the leader's memory. A planned transfer
  * passes them on; after any other change of leader their publishers hear that the batch is incomplete. Owned by the loop.
+ *
+ * <p>A batch's first message gets 503 while a move has fenced the stream, and no answer if it arrives between the last
+ * copy and the new group's start.
  */
 final class OpenBatches {
     private static final int MAX_ID_BYTES = 64;

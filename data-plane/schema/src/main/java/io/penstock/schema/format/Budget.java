@@ -3,7 +3,13 @@ package io.penstock.schema.format;
 import io.penstock.schema.SchemaException;
 import java.util.function.Supplier;
 
-/** Counts the steps of one piece of work, because a thread cannot be stopped from outside. Not thread-safe. */
+/**
+ * Counts the steps of one piece of work, because a thread cannot be stopped from outside. Not thread-safe.
+ *
+ * <p>Counting also keeps a refusal independent of the machine's load. While compiling, a step stands for 32 bytes of
+ * heap, which gives the estimate that is charged to the account. A loop that can be long must call {@code spend} or
+ * {@code pace} as it goes, and report with {@code keep} whatever grows with the payload.
+ */
 public final class Budget {
     /** The steps for decoding a message, and those that every check has before its payload's size counts. */
     public static final int MESSAGE_STEPS = 200_000;

@@ -10,7 +10,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
-/** Charges a keyword's own work before the library does it. The keywords of subschemas charge themselves. */
+/**
+ * Charges a keyword's own work before the library does it. The keywords of subschemas charge themselves.
+ *
+ * <p>Review these costs when you upgrade networknt.
+ */
 final class CountedKeyword implements KeywordValidator {
     private static final Set<String> ANNOTATING = Set.of(
             "properties",

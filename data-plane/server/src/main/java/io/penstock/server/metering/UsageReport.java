@@ -6,7 +6,13 @@ import io.penstock.server.json.Nodes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** One message of the usage stream. Times are milliseconds since the epoch. */
+/**
+ * One message of the usage stream. Times are milliseconds since the epoch.
+ *
+ * <p>Its subject is usage.BOOT and its message id BOOT-SEQ, where the boot is new at each start. Counters are
+ * cumulative for one boot, account and "since", and "from" is when they last had their acknowledged values. A failed
+ * report leaves a gap in the sequence. Byte-seconds may exceed 64 bits.
+ */
 record UsageReport(Boot boot, long sequence, long time, List<Line> lines) {
     /**
      * One run of a node's process.

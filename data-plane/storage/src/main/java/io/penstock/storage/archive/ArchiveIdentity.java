@@ -18,6 +18,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The file in which a store remembers its archive. It names the store's marker, an object called
  * {@code stores/key.number.random} that is replaced by one with a higher number as the store advances. Thread-safe.
+ *
+ * <p>The key is random for a new store. For a store of an earlier release it is a hash of the node and cluster names,
+ * so that a snapshot from before the upgrade finds the marker too.
+ *
+ * <p>A renewal lists {@code stores/}, records the next marker in {@code archive-identity}, writes it, records that, and
+ * deletes the previous one. A crash in between leaves a marker that the file accepts. Followers renew too, so a
+ * restored cluster has no majority for a probe.
  */
 public final class ArchiveIdentity {
     static final String MARKERS = "stores/";

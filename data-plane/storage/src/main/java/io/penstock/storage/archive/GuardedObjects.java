@@ -17,6 +17,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a node write, list and delete objects only while the archive's newest marker of its store is the one in its
  * {@link ArchiveIdentity}. Reads always pass, because an object's key authenticates it.
+ *
+ * <p>It checks the marker after each upload, listing and 404, and before a change if the last check is over a second
+ * old. A store without archived objects may take another archive. One that has objects but never had a marker beside
+ * them must first find one of their folders.
  */
 public final class GuardedObjects implements ObjectStore {
     /** The folder of the markers. */

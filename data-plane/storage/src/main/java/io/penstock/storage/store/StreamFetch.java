@@ -21,6 +21,15 @@ import java.util.function.LongConsumer;
  * Brings a {@link StagedStream} up to another replica's checkpoint. Replicas cut and number their segments differently,
  * so it works by sequence: it marks what the source has deleted, and fetches and verifies the ranges that are missing.
  * For one thread, not the loop.
+ *
+ * <p>It begins with hard links to the replica's own segments, and fetches everything on a file system without them.
+ * Both sides are states of one log, so equal counts in a range mean equal messages. Kept segments are not read, so a
+ * difference that no digest has shown survives if counts, bytes and the newest message's time agree. The source holds
+ * no files for a copy: if retention drops a segment, the copy repeats with the next checkpoint.
+ *
+ * <p>If the stream has erased messages, kept segments with new deletions are rewritten, since a bitmap does not tell an
+ * erase from a delete. Segments that the source has dropped are unlinked without being overwritten. A hollow segment is
+ * kept only as far as the source's are hollow, because the source's checkpoint must know the objects.
  */
 final class StreamFetch {
     /** Checkpoints of the source that one attempt tries to reach. */

@@ -12,6 +12,10 @@ import java.util.Set;
 /**
  * Decides whether a group keeps its log for a replica that is away, behind or fetching a snapshot. SOFAJRaft truncates
  * the log whenever the mark advances, so checkpoints then leave the mark where it is. Owned by the group's loop.
+ *
+ * <p>Held entries do not count towards the limit at which publishers wait, but a node that restarts reads them again. A
+ * replica cannot truncate its own log while it fetches a snapshot, so its node's journal grows by the other groups'
+ * writes until then.
  */
 final class LogRetention {
     /** Each entry takes 8 bytes of heap. */

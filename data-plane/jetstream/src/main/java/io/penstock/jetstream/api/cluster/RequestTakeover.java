@@ -25,6 +25,10 @@ import java.util.stream.Collectors;
  * Lets a new leader answer the requests that arrived between two leaders. Every node hears every request and briefly keeps
  * those that it skips. The new leader runs one only after all other nodes confirm that they skipped it too, so no request
  * runs twice. Owned by the control loop.
+ *
+ * <p>A request that changes something gets 10008 once it is 1.5 s old, because its client may have timed out and gone
+ * on. Nothing is taken over while a node has a link version below 4, or for 5 s after a node went offline: that node
+ * may have run the request. A request that was interrupted after it began, such as a sliced purge, gets 10008.
  */
 public final class RequestTakeover {
     /** The default timeout of most clients. */

@@ -20,6 +20,12 @@ import java.util.function.Supplier;
 /**
  * The rules for the consumers that mirrors and sources make on their origin: those with {@code direct} or {@code sourcing}.
  * They do not count towards limits of consumers, and so have a bound of their own. Owned by the loop.
+ *
+ * <p>Under {@code flow_control} nothing is redelivered. The answer to a flow-control request acknowledges up to its
+ * {@code Nats-Last-Stream}. While a work queue has such a consumer, a message stays until every consumer that matches
+ * it has acknowledged it. When that consumer is deleted, the queue removes what it kept for that one alone. Direct and
+ * sourcing consumers do not count towards a stream's limit of consumers. It may have twice that many of them, at least
+ * 64 and at most 8,192.
  */
 public final class SourcingConsumers {
     /** A stream may have this many, or twice its limit of consumers if that is more. */

@@ -23,6 +23,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this node's store with what each peer remembers of it, and takes no Raft request from a peer before that. It
  * ends the process if the store is behind, of another cluster or of another name. Owned by the control loop.
+ *
+ * <p>A store gets its names when its cluster first confirms it, so that of a node alone opens under any name. Raft
+ * takes no request from a peer until {@code seen?} is answered. A solo log serves nothing until all linked peers have
+ * answered and the node has caught up with the metadata.
+ *
+ * <p>{@code cluster/progress} has a counter, which rises at each start and once a second while entries are applied, and
+ * the last 32 starts. A node syncs it and then tells its peers, which save it in their own file. A store is an older
+ * copy if a peer has seen a start or a count that it lacks.
+ *
+ * <p>{@code adopt_store} gives the store a new id and, where it was behind or renamed, a new incarnation. Its replicas
+ * keep their logs and do not vote until their leaders have added them again. For a rename the metadata leader reassigns
+ * the old name's streams and removes that node before the new one joins.
  */
 public final class StoreChecks {
     private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
