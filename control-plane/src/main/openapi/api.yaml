@@ -1,4 +1,4 @@
-# The head of openapi.json and the parameters that operations share. See docs/internals/api-document.md.
+# The head of openapi.json and the parameters that operations share. See docs/internals/adding-to-the-api.md.
 openapi: 3.1.0
 info:
   title: Penstock API
