@@ -2,7 +2,9 @@ package catalog
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -76,7 +78,27 @@ func planEntry(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 	if step.Config["value_wo"] != nil {
 		step.Plan["value"] = nil
 	}
+	// A generated configuration has jsonencode for any JSON. That alone must not rewrite the key and wake its watchers.
+	if step.Imported && encodesTo(textOf(step.State, "value"), textOf(step.Plan, "value")) {
+		kept := maps.Clone(step.Plan)
+		kept["value"] = step.State["value"]
+		if !kind.MarkVolatile(step.Kind.Attrs, step.State, kept) {
+			step.Plan = step.State
+		}
+	}
 	return nil
+}
+
+// encodesTo tells whether jsonencode turns the stored JSON into the configured text, with every number as it was written.
+func encodesTo(stored, configured string) bool {
+	decoder := json.NewDecoder(strings.NewReader(stored))
+	decoder.UseNumber()
+	var value any
+	if !json.Valid([]byte(stored)) || decoder.Decode(&value) != nil {
+		return false
+	}
+	encoded, err := json.Marshal(value)
+	return err == nil && string(encoded) == configured
 }
 
 // A value that was written as write-only must not come back by reading.

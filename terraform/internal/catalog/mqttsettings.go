@@ -32,6 +32,8 @@ var MqttSettings = &engine.Kind{
 	Plan: func(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 		switch {
 		case step.State[defaultSize] != true:
+		case step.Imported && !kind.IsUnknown(step.Plan[defaultSize]):
+			// Nothing differs. A generated configuration repeats the default size.
 		case step.Config["queue_max_bytes"] != nil:
 			// A configured size is written even if it equals the default, so that it stops following the limits.
 			step.Plan[defaultSize] = kind.Unknown

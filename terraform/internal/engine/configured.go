@@ -19,6 +19,11 @@ func (r *Resource) noteConfigured(ctx context.Context, config kind.Values, data 
 	return note(ctx, data, configuredKey, strings.Join(kind.Configured(r.kind.Attrs, config), " "))
 }
 
+func neverApplied(ctx context.Context, data private) bool {
+	content, _ := data.GetKey(ctx, configuredKey)
+	return len(content) == 0
+}
+
 // takeBack plans the return to their defaults of the settings whose lines were deleted.
 func (r *Resource) takeBack(ctx context.Context, config, plan kind.Values, data private, diagnostics *diag.Diagnostics) kind.Values {
 	removal := kind.Removal{

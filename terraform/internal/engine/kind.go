@@ -97,6 +97,8 @@ type Fault struct {
 type PlanStep struct {
 	Kind                *Kind
 	Config, State, Plan kind.Values
+	// Imported is set until Terraform first creates or updates the object.
+	Imported bool
 	// Warnings to show.
 	Warnings []string
 }

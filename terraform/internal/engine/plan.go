@@ -41,7 +41,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			plan["sync_status"], changed = kind.Unknown, true
 		}
 	}
-	plan = r.planKind(ctx, config, state, plan, &resp.Diagnostics)
+	plan = r.planKind(ctx, config, state, plan, req.Private, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
@@ -70,11 +70,11 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	resp.Plan.Raw = raw
 }
 
-func (r *Resource) planKind(ctx context.Context, config, state, plan kind.Values, diagnostics *diag.Diagnostics) kind.Values {
+func (r *Resource) planKind(ctx context.Context, config, state, plan kind.Values, data private, diagnostics *diag.Diagnostics) kind.Values {
 	if r.kind.Plan == nil {
 		return plan
 	}
-	step := &PlanStep{Kind: r.kind, Config: config, State: state, Plan: plan}
+	step := &PlanStep{Kind: r.kind, Config: config, State: state, Plan: plan, Imported: state != nil && neverApplied(ctx, data)}
 	if err := r.kind.Plan(ctx, r.env, step); err != nil {
 		diagnostics.AddError("Invalid plan of "+r.kind.TypeName(), err.Error())
 	}
