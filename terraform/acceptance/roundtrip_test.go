@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -273,11 +272,7 @@ func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	f.checkWholeAccounts()
 
 	snippets := copiedHCL(t, copied, true)
-	// Terraform would pin the MQTT queue's default size and reformat the entry's JSON. Both are real changes.
-	imports := slices.DeleteFunc(importBlock.FindAllString(snippets, -1), func(block string) bool {
-		return strings.Contains(block, "mqtt_settings") || strings.Contains(block, "kv_entry")
-	})
-	generating := f.beside(strings.Join(imports, "\n"))
+	generating := f.beside(strings.Join(importBlock.FindAllString(snippets, -1), "\n"))
 	generating.mustOnlyImport("-generate-config-out=generated.tf")
 
 	taken := f.beside(snippets)
