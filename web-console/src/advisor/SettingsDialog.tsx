@@ -15,7 +15,7 @@ const FIELDS = [
     unit: 'minutes',
     help: 'Redeliveries, dropped and refused messages, reconnects.',
   },
-  { name: 'storm_redeliveries', label: 'Redeliveries that make a storm' },
+  { name: 'storm_redeliveries', label: 'Redelivery threshold' },
   { name: 'flapping_reconnects', label: 'Reconnects of a flapping edge site' },
   { name: 'outage_after', label: 'Report a disconnected site or stalled source after', unit: 'minutes' },
   { name: 'abandoned_after', label: 'A consumer is abandoned after', unit: 'hours' },

@@ -41,7 +41,7 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
           </div>
           {kv ? (
             <More title="Expiry markers" open={values.markerTtl !== ''}>
-              <DurationField label="Marker time to live" placeholder="no marker" help="A marker tells watchers that a value has expired." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
+              <DurationField label="Delete marker TTL" placeholder="no marker" help="A marker tells watchers that a value has expired." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
             </More>
           ) : null}
         </div>

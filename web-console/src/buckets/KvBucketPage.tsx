@@ -147,7 +147,7 @@ function KeyList({ bucket, keys, wanted, chosen, active, go }: ListProps) {
     },
     {
       id: 'revisions',
-      header: 'Values kept',
+      header: 'Revisions',
       className: 'num',
       cell: ({ revisions }) => <span className={revisions === '1' ? 'ink3' : undefined}>{count(revisions)}</span>,
     },

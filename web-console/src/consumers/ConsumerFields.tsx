@@ -66,7 +66,7 @@ interface Props {
 }
 
 const DELIVER = [
-  { value: 'all', label: 'First kept' },
+  { value: 'all', label: 'First message' },
   { value: 'last', label: 'Newest' },
   { value: 'new', label: 'From now on' },
   { value: 'by_start_sequence', label: 'A sequence' },

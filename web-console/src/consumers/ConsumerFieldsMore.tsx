@@ -188,7 +188,7 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
         />
         <More title="Replicas, memory" open={values.replicas !== '0' || values.memory}>
           <Choice
-            label="Replicas of its state"
+            label="Consumer replicas"
             short
             value={values.replicas}
             onChange={(value) => form.setFieldValue('replicas', value)}

@@ -65,7 +65,7 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
           {floor > 150 ? (
             <>
               <text x="0" y="132" className="strong">
-                First kept
+                First message
               </text>
               <text x="0" y="149" className="mono-text">
                 {count(line.firstSeq)}

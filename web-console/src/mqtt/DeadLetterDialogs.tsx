@@ -36,7 +36,7 @@ export function LetterViewer({ letter, onClose }: { letter: DeadLetter; onClose:
           <dd className="break">{letter.detail}</dd>
           <dt>Code</dt>
           <dd className="mono">{letter.reason}</dd>
-          <dt>Client id</dt>
+          <dt>Client ID</dt>
           <dd className="break">{letter.client_id ?? 'None, since this is a will'}</dd>
         </dl>
         <PayloadCode text={text} json={false} label="Payload" />

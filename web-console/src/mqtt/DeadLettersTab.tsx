@@ -20,7 +20,7 @@ const COLUMNS: Column<DeadLetter>[] = [
   { id: 'detail', header: 'Reason', className: 'from-desk', cellClassName: 'mqtt-text', cell: (row) => row.detail },
   {
     id: 'client',
-    header: 'Client id',
+    header: 'Client ID',
     className: 'from-wide',
     cellClassName: 'mqtt-text',
     cell: (row) => row.client_id ?? <span className="ink3">a will</span>,

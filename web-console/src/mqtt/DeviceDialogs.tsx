@@ -39,7 +39,7 @@ export function PasswordDialog({ account, name, password, url, commands = [], on
         <dd className="mono">{url ?? accountUrl ?? '–'}</dd>
         <dt>User name</dt>
         <dd className="mono">{name}</dd>
-        <dt>Client id</dt>
+        <dt>Client ID</dt>
         <dd>Any that no other device of the account uses</dd>
       </dl>
     </SecretDialog>

@@ -4,7 +4,7 @@ import { useSearchField } from './parts';
 import { SessionsTable } from './SessionsTable';
 
 export function SessionsTab({ account }: { account: string }) {
-  const { search, field } = useSearchField('Search', 'Client id');
+  const { search, field } = useSearchField('Search', 'Client ID');
   const sessions = useSessions(account, search ? { 'filter[text]': search } : {});
   const empty = search ? (
     <p className="ink2">No client id contains this text.</p>

@@ -70,7 +70,7 @@ export function SessionsTable({ account, sessions, empty, withDevice }: Props) {
   const removing = sessions.data?.find((row) => row.client_id === chosen?.client_id) ?? chosen;
   const client: Column<Session> = {
     id: 'client',
-    header: 'Client id',
+    header: 'Client ID',
     cellClassName: 'mqtt-text',
     cell: (row) => (
       <>
@@ -101,7 +101,7 @@ export function SessionsTable({ account, sessions, empty, withDevice }: Props) {
   };
   return (
     <>
-      <Listing query={sessions} what="sessions" columns={['Client id', 'State']} empty={empty}>
+      <Listing query={sessions} what="sessions" columns={['Client ID', 'State']} empty={empty}>
         {(rows) => (
           <>
             <DataTable

@@ -49,7 +49,7 @@ export function OriginFields({ of, value: { mirror, sources }, errors, editing, 
     <>
       {editing ? null : (
         <Choice
-          label="Gets its messages"
+          label="Message source"
           value={mirror ? 'mirror' : 'own'}
           onChange={(kind) => onChange({ mirror: kind === 'mirror' ? (mirror ?? EMPTY_SOURCE) : null })}
           options={[

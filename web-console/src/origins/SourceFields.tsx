@@ -47,9 +47,9 @@ export function SourceFields({ of, title, source, onChange, checked, onRemove }:
       <OriginAccount of={of} source={source} onChange={onChange}>
         <PlainField label={`Origin ${of}`} mono {...field('name')} help={help} />
       </OriginAccount>
-      <PlainField label="Takes only" mono subject optional placeholder={example} {...field('filter')} />
+      <PlainField label="Subject filter" mono subject optional placeholder={example} {...field('filter')} />
       <div className="pair">
-        <SequenceField label="From sequence" optional placeholder="first kept" {...field('startSeq')} />
+        <SequenceField label="From sequence" optional placeholder="first message" {...field('startSeq')} />
         <TimeField label="From time" optional {...field('startTime')} />
       </div>
       <More
@@ -57,7 +57,7 @@ export function SourceFields({ of, title, source, onChange, checked, onRemove }:
         open={source.transforms + source.consumerName + source.consumerSubject !== ''}
       >
         <LinesField
-          label="Take and rename"
+          label="Subject transforms"
           placeholder={`${example} ${of === 'stream' ? 'eu.orders.>' : '$KV.copy.eu.>'}`}
           help="One filter a line, then a space and the new subject. Without one the subject stays."
           {...field('transforms')}

@@ -179,7 +179,7 @@ export function streamErrors(form: StreamForm): StreamErrors {
   if (form.transformSrc && !form.transformDest) note('transformDest', 'The new form of the subject is needed.');
   if (valueOf(read.markerTtl) && !form.allowMsgTtl) note('markerTtl', 'Markers need “Messages may carry a time to live”.');
   if (form.discardPerSubject && (form.discard !== 'new' || read.maxMsgsPerSubject.state === 'empty')) {
-    note('discardPerSubject', 'Refusing by subject needs “Refuse new ones” and a number of messages a subject.');
+    note('discardPerSubject', 'Refusing by subject needs “Refuse new ones” and “Maximum messages per subject”.');
   }
   if (form.republishSrc && !form.republishDest) note('republishDest', 'The subject to publish again on is needed.');
   const age = valueOf(read.maxAge);

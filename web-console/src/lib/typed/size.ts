@@ -29,7 +29,7 @@ export function readSize(typed: string, bare: SizeUnit): Reading<number> {
   const parts = numberAndUnit(text);
   const unit = parts?.unit || bare;
   const factor = FACTORS.get(unit.toLowerCase());
-  if (!parts || !factor) return wrong(`${text} is not a size; write it like 512 MB, 10 GB or 1 GiB.`);
+  if (!parts || !factor) return wrong(`${text} is not a size; write it like 512 MiB or 10 GiB.`);
   const { meanings } = parts;
   // The console prints 1,024 bytes, and there is no fraction of a byte.
   if (meanings.kind === 'two' && !(meanings.separator === ',' && factor === 1n)) {
