@@ -150,7 +150,7 @@ class FailoverConsumersTest extends TestingFailover {
         List<Message> waiting = west.send("$JS.API.CONSUMER.MSG.NEXT.S.c", "1");
         west.ok("STREAM.PROMOTE.M", "");
         publish(west, 4, 4);
-        assertThat(waiting).map(Message::status).containsExactly("409 Leadership Change");
+        assertThat(waiting).map(Message::status).containsExactly("408 Request Timeout");
         regions.run(60 * SECOND);
         assertThat(work(west, "S.c", 9)).containsExactly("4");
     }

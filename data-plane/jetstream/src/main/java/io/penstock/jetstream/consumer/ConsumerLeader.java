@@ -143,6 +143,11 @@ public final class ConsumerLeader {
         chargeMemory();
     }
 
+    /** Makes workers pull again at once. After "Leadership Change", the Java client waits for its heartbeat alarm. */
+    void expirePulls() {
+        delivery.expirePulls();
+    }
+
     /** Goes on after a time in which the consumer took no acks. */
     void resume() {
         acks.beginListening();

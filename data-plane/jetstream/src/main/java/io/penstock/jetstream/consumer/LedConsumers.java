@@ -125,6 +125,7 @@ public final class LedConsumers implements StreamEvents {
         active.forEach(leaders::add);
         for (ConsumerLeader leader : leaders) {
             if (standby.covers(leader.live())) {
+                leader.expirePulls();
                 leader.logProgress();
                 active.remove(leader.name());
                 leader.stop("Leadership Change");

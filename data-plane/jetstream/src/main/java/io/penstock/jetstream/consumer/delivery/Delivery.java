@@ -100,6 +100,12 @@ public final class Delivery {
         }
     }
 
+    public void expirePulls() {
+        if (pulls != null) {
+            pulls.expireAll();
+        }
+    }
+
     public void reconfigured(ConsumerConfig before) {
         forget();
         if (pulls != null && before.priorityPolicy() != config().priorityPolicy()) {

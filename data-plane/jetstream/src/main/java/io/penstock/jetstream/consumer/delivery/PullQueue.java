@@ -358,6 +358,12 @@ final class PullQueue {
                 && !Management.isInbox(waiter.reply());
     }
 
+    /** Ends every request as if it had timed out. */
+    void expireAll() {
+        waiting.forEach(this::timedOut);
+        waiting.clear();
+    }
+
     /** Tells every request that it will not be served, and why. */
     void close(String reason) {
         waiting.forEach(waiter -> status(waiter.reply(), "409 " + reason, ""));
