@@ -83,8 +83,8 @@ async function untilCopied(suffix: string): Promise<void> {
 function expectNoOldWorkRepeated(when: string): void {
   for (const app of applications) {
     const lost = app.stored.filter((message) => leftBehind.has(message)).length;
-    console.log(
-      `${when}, ${app.language} on ${app.stream}: ${app.repeated} of ${app.stored.length} repeated, ${lost} left behind`,
+    process.stdout.write(
+      `${when}, ${app.language} on ${app.stream}: ${app.repeated} of ${app.stored.length} repeated, ${lost} left behind\n`,
     );
     const old = app.stored.slice(0, OLD_WORK).map(({ id }) => id);
     expect(app.received.filter((id) => old.includes(id))).toHaveLength(OLD_WORK);
@@ -146,7 +146,7 @@ test("a killed worker's held message goes to a worker in the other region", asyn
     first.kill();
 
     await expect.poll(() => second.deliveries).toMatchObject([{ count: 2 }]);
-    console.log(`from ${from} to ${to}: ${((second.deliveries[0]?.at ?? NaN) - killed) / 1000} s`);
+    process.stdout.write(`from ${from} to ${to}: ${((second.deliveries[0]?.at ?? NaN) - killed) / 1000} s\n`);
   }
   killWorkers();
   await who.must('stream', 'rm', 'JOBS', '--force');

@@ -220,6 +220,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         <StreamGauge account={account} stream={stream} readAt={readAt} />
         <Losses status={stream.status} />
       </div>
+      {stream.mirror ? <OriginsSection of={stream} /> : null}
       <TabList
         id={id}
         label={`Parts of ${name}`}
@@ -253,7 +254,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         </Suspense>
       </div>
       <div id="origins">
-        <OriginsSection of={stream} />
+        {stream.mirror ? null : <OriginsSection of={stream} />}
       </div>
       <Suspense>{archives ? <ArchiveSection stream={stream} /> : null}</Suspense>
       {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
