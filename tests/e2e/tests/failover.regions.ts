@@ -82,8 +82,12 @@ async function contents(client: NatsConnection, stream: string, only?: Name): Pr
   const { streams } = await jetstreamManager(client, only ? { domain: `region-${only}` } : {});
   const { state } = await streams.info(stream);
   const texts: string[] = [];
-  for (let seq = 1; seq <= state.last_seq; seq++) {
-    texts.push((await streams.getMessage(stream, { seq }))?.string() ?? 'missing');
+  // A promotion without its origin skips sequences.
+  const next = { seq: 1, next_by_subj: '>' };
+  while (texts.length < state.messages) {
+    const message = await streams.getMessage(stream, next);
+    texts.push(message?.string() ?? 'missing');
+    next.seq = (message?.seq ?? next.seq) + 1;
   }
   return texts;
 }

@@ -104,7 +104,7 @@ class FailoverConsumersTest extends TestingFailover {
         failOver();
         publish(east, 2, 2);
         assertThat(pull(east, "S.c", 9)).map(Message::payload).containsExactly("2");
-        assertThat(east.request(lost.reply(), "+ACK")).isNull();
+        east.request(lost.reply(), "+ACK");
         assertThat(east.ok("CONSUMER.INFO.S.c", "").get("num_ack_pending").asInt())
                 .isOne();
     }

@@ -1,5 +1,6 @@
 package io.penstock.server;
 
+import io.penstock.broker.Management;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.Claims;
@@ -11,6 +12,7 @@ import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
 import io.penstock.claims.Permissions;
 import io.penstock.claims.Registered;
+import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import java.io.IOException;
@@ -59,6 +61,15 @@ final class TestingIdentities {
         NKeyPair user = pair(KeyType.USER);
         UserClaims claims = UserClaims.of(user.publicKey(), name, "", limits, List.of());
         Files.write(credentials(name), CredentialsFile.write(sign(claims, of), user.seed()));
+    }
+
+    /** Writes {@code management.creds}; returns the signing key that the account's claims need for it. */
+    SigningKey addManagement() throws IOException {
+        NKeyPair key = pair(KeyType.ACCOUNT);
+        NKeyPair user = pair(KeyType.USER);
+        UserClaims claims = UserClaims.of(user.publicKey(), "management", account(), UserLimits.SCOPED, List.of());
+        Files.write(credentials("management"), CredentialsFile.write(sign(claims, key), user.seed()));
+        return new SigningKey(key.publicKey(), new SigningKey.Scope(Management.ROLE, UserLimits.UNLIMITED, ""));
     }
 
     /** Makes another account and writes {@code <name>.creds}; returns its public key. */

@@ -3,6 +3,9 @@ package io.penstock.controlplane.clients.broker;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.web.Names;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What a stream's metadata says about failovers. Pure. */
 public final class FailoverMetadata {
@@ -13,11 +16,28 @@ public final class FailoverMetadata {
     public static final String BUCKET_STREAM = "penstock.bucket_stream";
 
     private static final String FORMER_NAMES = "penstock.former_names";
+    private static final String SKIPPED = "penstock.skipped_sequences";
+    private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
 
     /** The keys that the API hides, and that a copy of the stream must not inherit. */
-    public static final List<String> INTERNAL = List.of(MetadataFlag.PROMOTION_KEY, FORMER_NAMES, BUCKET_STREAM);
+    public static final List<String> INTERNAL =
+            List.of(MetadataFlag.PROMOTION_KEY, FORMER_NAMES, SKIPPED, BUCKET_STREAM);
 
     private FailoverMetadata() {}
+
+    /** The sequences that a promotion left unused, both ends included. */
+    public record Skipped(long first, long last) {
+        public long count() {
+            return last - first + 1;
+        }
+    }
+
+    public static Optional<Skipped> skipped(JsonNode config) {
+        Matcher range = RANGE.matcher(config.path("metadata").path(SKIPPED).asText());
+        return range.matches()
+                ? Optional.of(new Skipped(Long.parseLong(range.group(1)), Long.parseLong(range.group(2))))
+                : Optional.empty();
+    }
 
     /** The names that the stream has taken over, oldest first. */
     public static List<String> formerNames(JsonNode config) {

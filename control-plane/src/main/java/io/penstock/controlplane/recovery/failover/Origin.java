@@ -1,11 +1,11 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
-import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.annotation.Nullable;
 import java.util.Locale;
 
@@ -37,9 +37,6 @@ record Origin(
 
         @Nullable @Doc("What stays behind in the origin, in words; null for nothing.")
         String warning) {
-    /** The broker leaves out so many sequences when it promotes a KV bucket. */
-    private static final long SKIPPED_REVISIONS = 1_000_000;
-
     enum State {
         REACHABLE,
         UNREACHABLE,
@@ -70,7 +67,7 @@ record Origin(
                 State.UNREACHABLE,
                 lag,
                 mirror,
-                name + " cannot be reached and may hold acknowledged messages after sequence " + mirror.lastSeq() + "."
+                name + " cannot be reached and may hold acknowledged messages after sequence " + copied(mirror) + "."
                         + known
                         + " They are not copied later, and the promoted stream may use their sequence numbers again. If "
                         + name
@@ -90,11 +87,7 @@ record Origin(
 
     /** What is left to say once the mirror is promoted. */
     Origin afterPromotion(StreamInfo promoted, StreamInfo origin) {
-        long before = Long.parseLong(mirrorLastSeq);
-        boolean skipped = StreamKind.KV_BUCKET.holds(promoted.name())
-                && !promoted.formerNames().isEmpty()
-                && promoted.lastSeq() - before >= SKIPPED_REVISIONS;
-        long copiedUpTo = Math.max(before, promoted.lastSeq() - (skipped ? SKIPPED_REVISIONS : 0));
+        long copiedUpTo = Math.max(Long.parseLong(mirrorLastSeq), copied(promoted));
         long left = Math.max(0, origin.lastSeq() - copiedUpTo);
         return new Origin(
                 name,
@@ -116,9 +109,15 @@ record Origin(
                 region,
                 state,
                 Long.toString(lag),
-                Long.toString(mirror.lastSeq()),
+                Long.toString(copied(mirror)),
                 active < 0 ? null : Durations.format(active),
                 warning);
+    }
+
+    private static long copied(StreamInfo mirror) {
+        return FailoverMetadata.skipped(mirror.config())
+                .map(skipped -> skipped.first() - 1)
+                .orElse(mirror.lastSeq());
     }
 
     private static String messages(long count) {

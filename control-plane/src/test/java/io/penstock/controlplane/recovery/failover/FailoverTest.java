@@ -84,8 +84,9 @@ class FailoverTest {
         assertThat(behind.lag()).isEqualTo("7");
         assertThat(behind.afterPromotion(at(17), at(17)).warning()).isNull();
         assertThat(behind.afterPromotion(at(16), at(17)).warning()).startsWith("O keeps 1 message after sequence 16");
-        StreamInfo bucket = new StreamInfo(json(
-                "{'config':{'name':'KV_b','metadata':{'penstock.former_names':'KV_a'}},'state':{'last_seq':1000016}}"));
+        StreamInfo bucket = new StreamInfo(
+                json(
+                        "{'config':{'name':'KV_b','metadata':{'penstock.skipped_sequences':'17-1000017'}},'state':{'last_seq':1000017}}"));
         assertThat(behind.afterPromotion(bucket, at(17)).lag()).isEqualTo("1");
     }
 

@@ -21,6 +21,9 @@ import java.util.List;
 /** The leader of a failover mirror: it starts a {@link Round} each second, until the mirror is promoted. Owned by the loop. */
 public final class FailoverMirror implements StreamFeature {
     private static final long PERIOD_NANOS = 1_000_000_000L;
+    private static final String UNKNOWN_JOBS =
+            "consumers are not copied, because the mirror has jobs that its present origin"
+                    + " may never have had: promote the mirror, or save those jobs and create it again";
 
     private final StreamLeader stream;
     private final StreamMachine machine;
@@ -121,6 +124,11 @@ public final class FailoverMirror implements StreamFeature {
         String mirrored = own.of(Source.MIRROR_KEY).identity();
         if (origin.last() < last || !(mirrored.isEmpty() || mirrored.equals(origin.identity()))) {
             current.end("the origin is not the stream that the mirror has copied");
+            return;
+        }
+        if (removals.hasUnknownJobs(origin)) {
+            // A promotion removes the jobs below the copied positions, so those stay where they are.
+            removals.follow(current, origin, () -> current.end(UNKNOWN_JOBS));
             return;
         }
         long began = stream.group().loop().now();

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.state.StreamMachine;
@@ -10,6 +11,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -83,6 +85,9 @@ public final class FailoverService {
             reply.accept(LetterReply.refused(notUpgraded().error().description()));
         } else if (kind == COPY_NOW && mirror != null) {
             mirror.copyNow(() -> reply.accept(LetterReply.ok(Headers.NONE)));
+        } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
+            // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
+            reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));
         } else if (kind == STATE) {
             reply.accept(LetterReply.ok(stateOf(stream, sameLeader, in.varint()).encode()));
         } else if (kind == CONSUMERS && sameLeader) {
@@ -101,7 +106,8 @@ public final class FailoverService {
         long first = state.messages() == 0 ? state.lastSequence() + 1 : state.firstSequence();
         return new OriginState(
                 stream.identity(),
-                machine.created(),
+                stream.identitySince(),
+                SkippedSequences.of(machine.config()),
                 stream.countedSince(),
                 stream.ledConsumers().anyUntrackedDurable()
                         ? OriginState.UNKNOWN

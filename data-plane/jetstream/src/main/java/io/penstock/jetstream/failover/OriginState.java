@@ -1,5 +1,6 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 /**
  * What an origin's leader tells a failover mirror at the start of a round.
  *
+ * @param created when the origin was created or restored, or began anew in memory
  * @param leader tells this leader from earlier ones; revisions count within it
  * @param revision of the origin's consumers; {@link #UNKNOWN} when they can change without it
  * @param first the origin has removed everything below this sequence
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 record OriginState(
         String identity,
         long created,
+        SkippedSequences skipped,
         long leader,
         long revision,
         boolean queue,
@@ -29,8 +32,8 @@ record OriginState(
     static final long UNKNOWN = -1;
 
     byte[] encode() {
-        ByteWriter out =
-                new ByteWriter(128).text(identity).int64(created).int64(leader).int64(revision);
+        ByteWriter out = new ByteWriter(128).text(identity).int64(created);
+        out.varint(skipped.first()).varint(skipped.last()).int64(leader).int64(revision);
         out.bool(queue).bool(bucket).varint(first).varint(last).varint(held);
         out.varint(positions.size());
         positions.forEach(position -> position.write(out));
@@ -41,6 +44,7 @@ record OriginState(
         return new OriginState(
                 in.text(),
                 in.int64(),
+                new SkippedSequences(in.varint(), in.varint()),
                 in.int64(),
                 in.int64(),
                 in.bool(),

@@ -2,6 +2,8 @@ package io.penstock.jetstream.failover;
 
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.FailoverRecord;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
@@ -36,9 +38,7 @@ final class Removals {
             done.run();
             return;
         }
-        // An origin that was created again cannot say anything about the messages of the one before.
-        boolean recreated = origin.created() > stream.machine().created();
-        long from = recreated ? store.sequenceAt(origin.created()) : 0;
+        long from = knownFrom(origin);
         long below = Math.min(origin.first(), round.start().lastSequence() + 1);
         cursor = Math.max(cursor, from);
         Runnable search = () -> search(round, origin, PAGES_PER_ROUND, done);
@@ -50,6 +50,30 @@ final class Removals {
         } else {
             search.run();
         }
+    }
+
+    /** Below this sequence, a message that the origin lacks may be one that it never had. */
+    private long knownFrom(OriginState origin) {
+        boolean recreated = origin.created() > stream.machine().created();
+        return Math.max(
+                recreated ? store.sequenceAt(origin.created()) : 0,
+                hasSkipped(origin) ? origin.skipped().last() + 1 : 0);
+    }
+
+    /** Whether this mirror had copied more than the one that was promoted. */
+    private boolean hasSkipped(OriginState origin) {
+        SkippedSequences skipped = origin.skipped();
+        return !skipped.isEmpty() && store.nextSequence(SubjectFilter.ALL, skipped.first(), skipped.last()) != 0;
+    }
+
+    /** Whether the positions of the origin's consumers could pass over jobs that it never had. */
+    boolean hasUnknownJobs(OriginState origin) {
+        return origin.queue()
+                && store.state().messages() > 0
+                && store.state().firstSequence() < knownFrom(origin)
+                && stream.machine().consumers().stream()
+                        .map(ConsumerState::origin)
+                        .anyMatch(copied -> copied != null && !copied.identity().equals(origin.identity()));
     }
 
     private long surplus(Round round, OriginState origin) {

@@ -44,6 +44,10 @@ public record ApiCall(
         return new ApiCall(account, newSubject, reply, headers, body, origin, heard, scope, answered, usedName);
     }
 
+    public ApiCall withBody(byte[] newBody) {
+        return new ApiCall(account, subject, reply, headers, newBody, origin, heard, scope, answered, formerName);
+    }
+
     /** The name that the request's body and its answer have for the stream in the subject. */
     public String askedName(String stream) {
         return formerName.isEmpty() ? stream : formerName;

@@ -6,10 +6,13 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.AccountStreams;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.function.Consumer;
 
@@ -128,5 +131,15 @@ public final class HostedAccount {
     /** Publishes at the end of the turn. */
     public boolean send(String subject, String reply, byte[] headers, byte[] payload) {
         return context.send(subject, reply, headers, payload);
+    }
+
+    /** The configuration of the stream with this own name, in any region; null when there is none. */
+    public StreamConfig streamConfig(String stream) {
+        if (host().assignments() != null) {
+            StreamAssignment assigned = host().assignments().get(name(), stream);
+            return assigned == null ? context().remote().config(stream) : assigned.config();
+        }
+        StreamDirectory.Entry entry = context().shared().directory().get(stream);
+        return entry == null ? context().remote().config(stream) : entry.config();
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -49,7 +50,8 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
         // Without its metadata, an archived stream's max_bytes would count as a reservation.
         StreamConfig bare = config.toBuilder()
                 .description("")
-                .metadata(Map.of())
+                .metadata(
+                        MetadataFlag.SUSPENDED.isSet(config) ? Map.of(MetadataFlag.SUSPENDED.key(), "true") : Map.of())
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
                 .build();
         return new Change(kind, account, name, Promotion.of(config).setIn(bare), null);

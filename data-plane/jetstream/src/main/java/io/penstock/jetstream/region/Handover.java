@@ -7,7 +7,9 @@ import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,11 +26,19 @@ final class Handover {
     private final StreamConfig mirror;
     private final OtherRegions others;
     private final RegionCalls calls;
-    private final Runnable done;
+    private final Consumer<SkippedSequences> done;
     private final long deadline;
 
+    /** The last sequence of the origin; -1 until it has stopped. */
+    private long originEnd = -1;
+
     /** @param done runs when the mirror has everything, when the origin does not answer, or after 2 s; a failover mirror gets 2 s more */
-    Handover(PendingCall pending, StreamConfig mirror, OtherRegions others, RegionCalls calls, Runnable done) {
+    Handover(
+            PendingCall pending,
+            StreamConfig mirror,
+            OtherRegions others,
+            RegionCalls calls,
+            Consumer<SkippedSequences> done) {
         this.pending = pending;
         this.mirror = mirror;
         this.others = others;
@@ -44,7 +54,7 @@ final class Handover {
         if (origins.size() == 1 && others.inSync(origins.getFirst().region())) {
             awaitStop(origins.getFirst());
         } else {
-            done.run();
+            chooseSkip();
         }
     }
 
@@ -52,19 +62,22 @@ final class Handover {
         info(origin.region(), origin.name(), info -> {
             if (info.has("superseded_by")) {
                 // Only a later request is sure to follow the last publish.
-                info(origin.region(), origin.name(), last -> awaitCopy(lastSequence(last)));
+                info(origin.region(), origin.name(), last -> {
+                    originEnd = lastSequence(last);
+                    awaitCopy();
+                });
             } else {
                 pending.later(POLL_NANOS, () -> awaitStop(origin));
             }
         });
     }
 
-    private void awaitCopy(long sequence) {
+    private void awaitCopy() {
         info(pending.account().host().options().region(), mirror.name(), info -> {
-            if (lastSequence(info) >= sequence) {
+            if (lastSequence(info) >= originEnd) {
                 finish();
             } else {
-                pending.later(POLL_NANOS, () -> awaitCopy(sequence));
+                pending.later(POLL_NANOS, this::awaitCopy);
             }
         });
     }
@@ -72,13 +85,30 @@ final class Handover {
     /** A failover mirror first copies the final positions of the origin's consumers. */
     private void finish() {
         if (!Failover.isMirror(mirror)) {
-            done.run();
+            done.accept(SkippedSequences.NONE);
             return;
         }
         LetterCalls letters = new LetterCalls(pending.account().context());
         letters.ask(mirror.name(), FailoverService.copyNow(), _ -> {
             letters.close();
-            pending.run(done);
+            pending.run(this::chooseSkip);
+        });
+    }
+
+    /** Readers keep their positions under the origin's name, so a failover mirror must not use a sequence again. */
+    private void chooseSkip() {
+        if (!Failover.isMirror(mirror)) {
+            done.accept(SkippedSequences.NONE);
+            return;
+        }
+        ask(pending.account().host().options().region(), mirror.name(), MAX_WAIT_NANOS, info -> {
+            if (info == null) {
+                throw JsError.CLUSTER_NOT_AVAIL.raise();
+            }
+            long copied = lastSequence(info);
+            long known = Math.max(originEnd, copied + info.at("/mirror/lag").asLong());
+            boolean complete = originEnd >= 0 && copied >= originEnd;
+            done.accept(complete ? SkippedSequences.NONE : SkippedSequences.after(copied, known));
         });
     }
 
@@ -92,13 +122,19 @@ final class Handover {
             finish();
             return;
         }
+        ask(region, stream, left, info -> {
+            if (info == null) {
+                finish();
+            } else {
+                next.accept(info);
+            }
+        });
+    }
+
+    /** @param next gets the stream's info, or null */
+    private void ask(String region, String stream, long timeoutNanos, Consumer<ObjectNode> next) {
         String subject = "$JS.API.STREAM.INFO." + Subjects.fromUtf8(stream);
         RegionCalls.Request request = new RegionCalls.Request(subject, null, Headers.NONE, Headers.NONE, null);
-        calls.ask(
-                pending.account(),
-                region,
-                request,
-                left,
-                info -> pending.run(info == null ? this::finish : () -> next.accept(info)));
+        calls.ask(pending.account(), region, request, timeoutNanos, info -> pending.run(() -> next.accept(info)));
     }
 }

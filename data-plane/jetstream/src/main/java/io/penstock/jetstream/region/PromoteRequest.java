@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -56,6 +58,10 @@ final class PromoteRequest {
         StreamConfig origin = stream.mirror().external() == null
                 ? remote.apply(stream.mirror().name())
                 : null;
+        if (subjects.isEmpty() && origin != null && MetadataFlag.SUSPENDED.isSet(origin)) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "the origin is deleted or suspended: restore it, or name the subjects in the request");
+        }
         boolean failover = origin != null && Failover.isMirror(stream);
         if (subjects.isEmpty()
                 && (origin == null
@@ -73,6 +79,19 @@ final class PromoteRequest {
             takeOverForWorkers(stream, origin, config);
         }
         return config.build();
+    }
+
+    /** The same promoting update, which has been checked, with the sequences to skip. */
+    static ApiCall skipping(ApiCall update, SkippedSequences skipped) {
+        StreamConfig asked;
+        try {
+            asked = JetStreamJson.read(update.body(), StreamConfig.class, false);
+        } catch (InvalidJsonException e) {
+            throw JsError.INVALID_JSON.raise(e.getMessage());
+        }
+        return skipped.equals(SkippedSequences.of(asked))
+                ? update
+                : update.withBody(JetStreamJson.write(skipped.setIn(asked)));
     }
 
     /** What the origin's publishers rely on. Limits, storage and placement stay the mirror's. */
@@ -106,7 +125,7 @@ final class PromoteRequest {
                     .discardNewPerSubject(origin.discardNewPerSubject())
                     .maxMsgsPerSubject(origin.maxMsgsPerSubject());
         }
-        if (Failover.isBucket(origin)) {
+        if (Failover.isBucket(origin) && !MetadataFlag.SUSPENDED.isSet(origin)) {
             config.maxAge(origin.maxAge()).duplicateWindow(origin.duplicateWindow());
         }
     }

@@ -15,6 +15,7 @@ import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -208,7 +210,9 @@ final class RegionChanges {
         if (config == null || (!failsOver && new HashSet<>(before.subjects()).containsAll(config.subjects()))) {
             proceed.run();
         } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {
-            claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, proceed).begin());
+            Consumer<SkippedSequences> promote =
+                    skipped -> pending.answerHere(PromoteRequest.skipping(update, skipped));
+            claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, promote).begin());
         } else {
             claim(pending, config, () -> false, proceed);
         }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -12,9 +13,6 @@ import java.util.Set;
 
 /** The records with which a failover mirror follows its origin. They have no effect once it is promoted. */
 public final class FailoverRecord {
-    /** Watchers and compare-and-set must not meet a revision again that only the lost origin had. */
-    private static final long SKIPPED_REVISIONS = 1_000_000;
-
     private static final int CONSUMER = 1;
     private static final int DELETE_CONSUMER = 2;
     private static final int REMOVE = 3;
@@ -89,8 +87,9 @@ public final class FailoverRecord {
         Set<String> sources = stream.sources().keySet();
         StreamState state = stream.store().state();
         stream.features().positions().reconfigured(sources, sources, state.firstSequence());
-        if (Failover.isKeyValue(stream.config())) {
-            stream.store().skip(state.lastSequence() + SKIPPED_REVISIONS, state.lastTimestampNanos());
+        long skipped = SkippedSequences.of(stream.config()).last();
+        if (skipped > state.lastSequence()) {
+            stream.store().skip(skipped, state.lastTimestampNanos());
         }
     }
 }

@@ -570,8 +570,11 @@ public final class StreamLeader implements StreamEvents {
      * begins anew with the process, and so gets another.
      */
     public String identity() {
-        boolean restarted = machine.isVolatile() && group.leaderSince() > machine.created();
-        return NatsHash.identity(restarted ? group.leaderSince() : machine.created());
+        return NatsHash.identity(identitySince());
+    }
+
+    public long identitySince() {
+        return machine.isVolatile() ? Math.max(group.leaderSince(), machine.created()) : machine.created();
     }
 
     public Ingest ingest() {

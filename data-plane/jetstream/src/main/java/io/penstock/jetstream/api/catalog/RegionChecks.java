@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
 import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.JsError;
@@ -18,7 +19,8 @@ public final class RegionChecks {
     /** @param before its configuration so far, null for a new one */
     static void check(HostedAccount account, StreamConfig config, StreamConfig before) {
         if (Failover.isMirror(config) && (before == null || !Failover.isMirror(before))) {
-            checkFailover(account, config.mirror().name());
+            // A restored mirror may lie beside the stream that has taken over its origin's name.
+            checkFailover(account, before == null ? config.mirror().name() : originOf(account, config));
         }
         String own = account.host().options().region();
         if (own.isEmpty()) {
@@ -36,10 +38,14 @@ public final class RegionChecks {
             if (!MqttStreams.isMqtt(config.name()) && remote.config(config.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
-            // Only the mirror for a failback may have a former name.
-            if (!Failover.isMirror(config) && remote.formerNames().holder(config.name()) != null) {
-                throw JsError.STREAM_NAME_EXIST.raise();
+            if (account.context().isFailedOver(config)) {
+                // A restored origin is superseded from the start, and leaves its subjects to its successor.
+                List<String> kept = remote.standing(config).subjects();
+                StreamAdmission.checkOverlap(
+                        config.toBuilder().subjects(kept).build(), subject -> remote.overlaps(config, subject));
+                return;
             }
+            AccountPolicy.checkFormerName(account, config);
         } else if (elsewhere && !placed.equals(placedIn(before))) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration update can not move a stream from region \""
                     + own + "\" to \"" + placed + "\": mirror it there and promote the mirror");
@@ -49,11 +55,21 @@ public final class RegionChecks {
         StreamAdmission.checkOverlap(config, subject -> !had.contains(subject) && remote.overlaps(config, subject));
     }
 
-    private static void checkFailover(HostedAccount account, String origin) {
+    /** Refuses what only a restore may bring back. */
+    static void checkCreate(HostedAccount account, StreamConfig config) {
+        AccountPolicy.checkFormerName(account, config);
+        if (Failover.isMirror(config)) {
+            checkFailover(account, originOf(account, config));
+        }
+    }
+
+    private static String originOf(HostedAccount account, StreamConfig mirror) {
+        return account.context().remote().formerNames().resolve(mirror.mirror().name());
+    }
+
+    private static void checkFailover(HostedAccount account, String name) {
         RemoteStreams remote = account.context().remote();
-        String name = remote.formerNames().resolve(origin);
-        if (!account.context().spansRegions()
-                || (remote.config(name) == null && StreamAdmission.configOf(account, name) != null)) {
+        if (!account.context().spansRegions() || (remote.config(name) == null && account.streamConfig(name) != null)) {
             throw JsError.STREAM_INVALID_CONFIG.raise("a failover mirror needs an origin in another region");
         }
     }

@@ -5,11 +5,9 @@ import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
-import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.Assignments;
-import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.StreamConfigRules;
@@ -84,7 +82,11 @@ public final class StreamAdmission {
         }
         StreamConfig wanted = AccountPolicy.create(account, existing, ManagedFields.keep(existing, asked));
         ArchiveChecks.check(account, wanted, existing);
-        return rules(account, wanted, request.pedantic()).check(wanted);
+        StreamConfig checked = rules(account, wanted, request.pedantic()).check(wanted);
+        if (existing == null) {
+            RegionChecks.checkCreate(account, checked);
+        }
+        return checked;
     }
 
     /** An application declares the stream that it once made, and cannot know the limits and placement of its successor. */
@@ -113,7 +115,7 @@ public final class StreamAdmission {
 
     /** Refuses without a queue, so that a late dead letter does not outlive the deletion of the MQTT streams. */
     private static int queueReplicas(HostedAccount account) {
-        StreamConfig queue = configOf(account, MqttStreams.QUEUE);
+        StreamConfig queue = account.streamConfig(MqttStreams.QUEUE);
         if (queue == null) {
             throw JsError.STREAM_NOT_FOUND.raise();
         }
@@ -139,7 +141,7 @@ public final class StreamAdmission {
     /** An update of a stream that does not exist is told of a fault in its configuration first, as by nats-server. */
     public static void checkMissing(HostedAccount account, RequestBodies.StreamRequest request) {
         var _ = new StreamConfigRules(
-                        account.host().options(), null, request.pedantic(), name -> configOf(account, name))
+                        account.host().options(), null, request.pedantic(), name -> account.streamConfig(name))
                 .check(request.config());
     }
 
@@ -170,18 +172,8 @@ public final class StreamAdmission {
                 account.host().options(),
                 limits(account, Math.max(1, config.numReplicas())),
                 pedantic,
-                name -> configOf(
-                        account, account.context().remote().formerNames().resolve(name)));
-    }
-
-    static StreamConfig configOf(HostedAccount account, String name) {
-        Assignments assignments = account.host().assignments();
-        if (assignments != null) {
-            StreamAssignment assigned = assignments.get(account.name(), name);
-            return assigned == null ? account.context().remote().config(name) : assigned.config();
-        }
-        StreamDirectory.Entry entry = account.context().shared().directory().get(name);
-        return entry == null ? account.context().remote().config(name) : entry.config();
+                name -> account.streamConfig(
+                        account.context().remote().formerNames().resolve(name)));
     }
 
     private static JetStreamLimits limits(HostedAccount account, int replicas) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.api.request;
 
 import io.penstock.consensus.link.ClusterFeature;
-import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
@@ -10,10 +9,11 @@ import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.ArchivePolicy;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Adjusts a requested stream configuration to the account's settings, before the general rules check it. */
 public final class AccountPolicy {
@@ -36,26 +36,44 @@ public final class AccountPolicy {
         return config;
     }
 
-    /** Management can restore a promoted stream with its former names, as long as no other stream has one of them. */
+    /**
+     * Management can restore the streams of a failover, the latest first. A promoted stream gets its former names back
+     * if no other stream answers to them, or if its successor does.
+     */
     public static StreamConfig restore(ApiCall call, StreamConfig given) {
         HostedAccount account = call.account();
         StreamConfig config = create(account, null, given);
+        if (!call.management()) {
+            checkFormerName(account, config);
+            return config;
+        }
         Assignments assignments = account.host().assignments();
-        RemoteStreams remote = account.context().remote();
-        Predicate<String> used = name -> remote.config(name) != null
-                || remote.formerNames().holder(name) != null
-                || (assignments == null
-                        ? account.context().shared().directory().get(name) != null
-                        : assignments.get(account.name(), name) != null);
-        boolean keepsNames = call.management()
-                && Failover.isPromoted(given)
+        List<String> names = Failover.formerNames(given);
+        boolean keepsNames = Failover.isPromoted(given)
                 && account.context().spansRegions()
                 && (assignments == null || assignments.supports(ClusterFeature.FAILOVER))
-                && Failover.formerNames(given).stream()
-                        .allMatch(name -> StreamConfigRules.isName(name) && !used.test(name));
+                && names.stream().allMatch(StreamConfigRules::isName)
+                && (account.context().isFailedOver(given) || names.stream().noneMatch(name -> isUsed(account, name)));
         return keepsNames
-                ? Promotion.of(given).withNames(Failover.formerNames(given)).setIn(config)
+                ? SkippedSequences.of(given)
+                        .setIn(Promotion.of(given).withNames(names).setIn(config))
                 : config;
+    }
+
+    /** The mirror for a failback has a former name, and may be restored first. */
+    private static boolean isUsed(HostedAccount account, String name) {
+        StreamConfig stream = account.streamConfig(name);
+        return (stream != null && stream.mirror() == null)
+                || account.context().remote().formerNames().holder(name) != null;
+    }
+
+    /** Refuses a new stream under a former name, unless it is the mirror for a failback. */
+    public static void checkFormerName(HostedAccount account, StreamConfig config) {
+        boolean taken = account.context().remote().formerNames().holder(config.name()) != null
+                || account.context().isFailedOver(config);
+        if (taken && !Failover.isMirror(config)) {
+            throw JsError.STREAM_NAME_EXIST.raise();
+        }
     }
 
     public static StreamConfig update(ApiCall call, StreamConfig before, StreamConfig asked) {
@@ -83,12 +101,19 @@ public final class AccountPolicy {
             return asked;
         }
         if (!promotes) {
-            return (existing == null ? new Promotion(asked.name(), 0) : Promotion.of(existing)).setIn(asked);
+            return existing == null
+                    ? SkippedSequences.NONE.setIn(new Promotion(asked.name(), 0).setIn(asked))
+                    : SkippedSequences.of(existing).setIn(Promotion.of(existing).setIn(asked));
         }
         String name = existing.mirror().name();
         StreamConfig origin = account.context().remote().current(name);
         Promotion next = (origin == null ? new Promotion(name, 0) : Promotion.of(origin)).next();
         if (Failover.isMirror(existing)) {
+            StreamConfig holder = account.context().remote().formerNames().holder(name);
+            if (holder != null && origin == null) {
+                throw JsError.STREAM_INVALID_CONFIG.raise(
+                        "stream " + holder.name() + " has already taken over from " + name + " in this region");
+            }
             next = next.withNames(origin == null ? List.of(name) : Failover.names(origin));
         }
         return next.setIn(asked);

@@ -43,11 +43,7 @@ public final class Failover {
         return names(config).getFirst();
     }
 
-    public static boolean isKeyValue(StreamConfig config) {
-        return firstName(config).startsWith("KV_");
-    }
-
     public static boolean isBucket(StreamConfig config) {
-        return isKeyValue(config) || firstName(config).startsWith("OBJ_");
+        return firstName(config).startsWith("KV_") || firstName(config).startsWith("OBJ_");
     }
 }

@@ -1,0 +1,148 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
+import static io.penstock.jetstream.TestingRegions.description;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Failovers in which the origin and a mirror do not have the same messages. */
+class FailoverLossTest extends TestingFailover {
+    private static final String SKIPPED = "/config/metadata/penstock.skipped_sequences";
+    private static final String QUEUE = ",'retention':'workqueue'";
+
+    /** M gets only the first of two messages. */
+    private void lagging(String origin, String more) {
+        west.stream(origin, "'subjects':['s.>']" + more);
+        west.consumer(origin, "c", "");
+        east.stream("M", mirrorOf(origin) + ",'max_msg_size':5");
+        publish(west, 1, 1);
+        west.json("s.b", "too large");
+        settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void readersThatWereAheadOfTheMirrorMissNothing(int idleSeconds) {
+        lagging("S", "");
+        north.stream("DOWN", "'mirror':{'name':'S'}");
+        north.stream("ALL", "'sources':[{'name':'S'}]");
+        settle();
+        failOver();
+        regions.run(idleSeconds * SECOND);
+        publish(east, 3, 4);
+        List<Message> ordered = north.subscribe("ordered");
+        north.ok(
+                "CONSUMER.CREATE.S",
+                "{'stream_name':'S','config':{'deliver_subject':'ordered','ack_policy':'none',"
+                        + "'deliver_policy':'by_start_sequence','opt_start_seq':3}}");
+        regions.run(10 * SECOND);
+        assertThat(ordered).map(Message::payload).containsExactly("3", "4");
+        assertThat(List.of("DOWN", "ALL")).map(north::messages).containsOnly(4L);
+        assertThat(work(east, "S.c", 9)).containsExactly("1", "3", "4");
+    }
+
+    @Test
+    void aMirrorThatCannotCatchUpSkipsPastTheOriginsEndOnce() {
+        lagging("S", "");
+        assertThat(east.ok("STREAM.PROMOTE.M", "").at(SKIPPED).asText()).isEqualTo("2-1000002");
+        assertThat(description(east.api("STREAM.PROMOTE.M", ""))).isEmpty();
+        east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'metadata':{'penstock.skipped_sequences':'1-9'}"));
+        eastRegion.restart();
+        settle();
+        assertThat(east.info("M").at(SKIPPED).asText()).isEqualTo("2-1000002");
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_003);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"S", "KV_b"})
+    void aPlannedPromotionSkipsNothing(String origin) {
+        mirrored(origin, "");
+        publish(west, 1, 2);
+        east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'metadata':{'penstock.skipped_sequences':'3-9'}"));
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"S", "KV_b"})
+    void aSecondMirrorKeepsWhatThePromotedOneNeverHad(String origin) {
+        lagging(origin, origin.equals("S") ? QUEUE : "");
+        north.stream("SECOND", mirrorOf(origin));
+        settle();
+        failOver();
+        publish(east, 3, 3);
+        regions.run(10 * SECOND);
+        work(east, "M.c", 9);
+        settle();
+        north.ok("STREAM.PROMOTE.SECOND", "");
+        settle();
+        assertThat(north.ok("STREAM.MSG.GET.SECOND", "{'seq':2}")
+                        .at("/message/subject")
+                        .asText())
+                .isEqualTo("s.b");
+    }
+
+    @Test
+    void aSecondMirrorBesideThePromotedOneCannotTakeItsName() {
+        mirrored("S", "");
+        east.stream("SECOND", mirrorOf("S"));
+        failOver();
+        assertThat(description(east.api("STREAM.PROMOTE.SECOND", "{'subjects':['other']}")))
+                .contains("stream M has already taken over");
+    }
+
+    @Test
+    void workOnAQueueThatWasCreatedAgainDoesNotFinishTheEarlierJobs() {
+        mirrored("S", QUEUE);
+        west.consumer("S", "c", "");
+        publish(west, 1, 2);
+        settle();
+        west.ok("STREAM.DELETE.S", "");
+        west.stream("S", "'subjects':['s.>']" + QUEUE);
+        assertEarlierJobsSurvive();
+    }
+
+    @Test
+    void aQueueInMemoryThatRestartsDoesNotEmptyItsMirror() {
+        mirrored("S", QUEUE + ",'storage':'memory'");
+        west.consumer("S", "c", "");
+        publish(west, 1, 2);
+        settle();
+        westRegion.restart();
+        settle();
+        west.stream("S", "'subjects':['s.>'],'allow_direct':true,'storage':'memory'" + QUEUE);
+        assertEarlierJobsSurvive();
+    }
+
+    @Test
+    void aMirrorDoesNotInheritTheDeletionOfItsOrigin() {
+        mirrored("S", "");
+        west.consumer("S", "c", "");
+        publish(west, 1, 1);
+        settle();
+        west.ok(
+                "STREAM.UPDATE.S",
+                config("S", "'subjects':['$PENSTOCK.deleted.S'],'metadata':{'penstock.suspended':'true'}"));
+        west.ok("CONSUMER.PAUSE.S.c", "{'pause_until':'2099-01-01T00:00:00Z'}");
+        settle();
+        assertThat(description(east.api("STREAM.PROMOTE.M", ""))).contains("name the subjects");
+        east.ok("STREAM.PROMOTE.M", "{'subjects':['s.>']}");
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+    }
+
+    private void assertEarlierJobsSurvive() {
+        west.consumer("S", "c", "");
+        publish(west, 3, 5);
+        assertThat(work(west, "S.c", 9)).containsExactly("3", "4", "5");
+        regions.run(10 * SECOND);
+        String error = east.info("M").at("/failover/error").asText();
+        failOver();
+        assertThat(work(east, "S.c", 9)).containsExactly("1", "2");
+        assertThat(error).contains("jobs that its present origin");
+    }
+}
