@@ -23,6 +23,9 @@ final class PulledConsumers {
     /** The names of a stream and a consumer, and the dot between them. */
     private static final int MAX_NAME_BYTES = 511;
 
+    /** The Java client pulls again only after a status with counts, and reads -1 as all. Others may not parse that. */
+    private static final String JAVA_RESET = "Nats-Pending-Messages: -1\r\nNats-Pending-Bytes: -1\r\n";
+
     private final UserConnection connection;
     private volatile Pull[] pulls = NONE;
 
@@ -103,7 +106,8 @@ final class PulledConsumers {
         for (Pull pull : pulls) {
             if (pull.name.equals(name) && pull.replyLength > 0 && connection instanceof ClientConnection client) {
                 String reply = new String(pull.reply, 0, pull.replyLength, StandardCharsets.ISO_8859_1);
-                client.sendStatus(reply, "NATS/1.0 409 Leadership Change\r\n\r\n");
+                String counts = "java".equals(client.request().language()) ? JAVA_RESET : "";
+                client.sendStatus(reply, "NATS/1.0 409 Leadership Change\r\n" + counts + "\r\n");
             }
         }
     }

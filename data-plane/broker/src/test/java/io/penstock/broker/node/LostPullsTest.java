@@ -40,6 +40,21 @@ class LostPullsTest {
     }
 
     @Test
+    void theJavaClientIsAlsoToldToResetItsCounts() throws Exception {
+        try (TestingHub hub = new TestingHub(1, options -> options);
+                RawClient worker =
+                        RawClient.connect(hub.node(0).clientAddress().getPort(), "\"user\":\"a\",\"lang\":\"java\"")) {
+            worker.send("SUB in 0\r\n");
+            worker.publish(PULL + "S.c in", "");
+            worker.until("503");
+
+            hub.client(0, "a", PULL + "S.*");
+            worker.until("409 Leadership Change");
+            assertThat(worker.until("\r\n\r\n")).contains("Nats-Pending-Messages: -1", "Nats-Pending-Bytes: -1");
+        }
+    }
+
+    @Test
     void aPullDuringAnElectionIsToldOfTheLeaderInItsOwnAccount() throws Exception {
         try (TestingHub hub = new TestingHub(1, options -> options)) {
             RawClient worker = hub.client(0, "a", "in.*");
