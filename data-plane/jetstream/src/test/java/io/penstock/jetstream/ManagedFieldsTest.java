@@ -38,6 +38,13 @@ class ManagedFieldsTest {
         return answer.get("config");
     }
 
+    @Test
+    void aConnectorsConsumerCannotBeNamedInTheBodyAlone() {
+        String body = Stored.json("{'stream_name':'S','config':{'name':'connector-conn_" + "0".repeat(26) + "'}}");
+        assertThat(node.api("CONSUMER.CREATE.S", body).at("/error/description").asText())
+                .contains("belongs to a connector");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "create", "update"})
     void aDeclarationKeepsTheManagedSettings(String action) {

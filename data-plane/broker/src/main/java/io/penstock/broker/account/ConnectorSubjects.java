@@ -16,6 +16,7 @@ public final class ConnectorSubjects {
     private static final String PREFIX = "connector-conn_";
     private static final String NAME = PREFIX + "[0-9A-Z]{26}";
     private static final Pattern USER = Pattern.compile(NAME);
+    private static final Pattern CONSUMER = Pattern.compile(NAME + "(-reset)?");
     private static final Pattern RESERVED = Pattern.compile(
             "\\$JS\\.(ACK(\\.[^.]+\\.[^.]+)?|([^.]+\\.)?API\\.CONSUMER\\."
                     + "(MSG\\.NEXT|CREATE|DURABLE\\.CREATE|DELETE|PAUSE|RESET))\\.[^.]+\\." + NAME
@@ -31,6 +32,10 @@ public final class ConnectorSubjects {
         return identity.management()
                 || (identity.nameTag() != null
                         && USER.matcher(identity.nameTag()).matches());
+    }
+
+    public static boolean isConsumer(String name) {
+        return CONSUMER.matcher(name).matches();
     }
 
     /** Whether the subject pulls from, acknowledges for or changes a connector's consumer. */

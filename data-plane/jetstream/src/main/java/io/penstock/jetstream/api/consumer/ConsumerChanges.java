@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.MemoryLedger;
@@ -163,6 +164,10 @@ public final class ConsumerChanges {
         }
         if (!durableForm && !named && !asked.durableName().isEmpty()) {
             throw JsError.CONSUMER_EPHEMERAL_WITH_DURABLE_NAME.raise();
+        }
+        // The client's node guards only the names in subjects.
+        if (!durableForm && !named && ConnectorSubjects.isConsumer(name)) {
+            throw JsError.CONSUMER_CREATE.raise(ConnectorSubjects.REASON);
         }
     }
 
