@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashSet;
@@ -110,7 +111,8 @@ class FailoverSimulationTest {
         /** The simulation has one region, so the former name is one that no stream has. */
         private void promote() {
             StreamAssignment mirror = nodes.assignments.streams.get("MIRROR");
-            StreamConfig queue = mirror.config().toBuilder()
+            long last = nodes.stream("MIRROR").machine().store().state().lastSequence();
+            StreamConfig queue = SkippedSequences.after(last, last).setIn(mirror.config()).toBuilder()
                     .mirror(null)
                     .subjects(List.of("next"))
                     .retention(RetentionPolicy.WORKQUEUE)
