@@ -12,10 +12,12 @@ export interface Prefs {
   keys: boolean;
   /** The id of the account that was open last; `/` opens it again. */
   account: string | null;
+  /** The id of the organisation that was last entered by single sign-on. */
+  ssoOrg: string | null;
 }
 
 const KEY = 'penstock-prefs';
-const DEFAULTS: Prefs = { zone: 'utc', refreshSeconds: 5, keys: true, account: null };
+const DEFAULTS: Prefs = { zone: 'utc', refreshSeconds: 5, keys: true, account: null, ssoOrg: null };
 
 function read(): Prefs {
   try {
@@ -26,6 +28,7 @@ function read(): Prefs {
       refreshSeconds: found.refreshSeconds === 0 || found.refreshSeconds === 30 ? found.refreshSeconds : 5,
       keys: found.keys !== false,
       account: typeof found.account === 'string' ? found.account : null,
+      ssoOrg: typeof found.ssoOrg === 'string' ? found.ssoOrg : null,
     };
   } catch {
     return DEFAULTS;

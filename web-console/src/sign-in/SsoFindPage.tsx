@@ -5,7 +5,7 @@ import { useCall } from '../lib/use-call';
 import { Button, ButtonLink } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { PlainField } from '../ui/FormFields';
-import { lastSso } from './last-sso';
+import { usePrefs } from '../lib/prefs';
 import { BUSY, Sheet } from './parts';
 
 /** Leads to single sign-on for a person who does not have the organisation's sign-in URL. */

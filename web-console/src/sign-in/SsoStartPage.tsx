@@ -4,7 +4,7 @@ import { asApiError } from '../api/error';
 import { useMe } from '../api/queries';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { isSignedOut, Sheet, SsoButton, ssoLoginUrl } from './parts';
-import { rememberSso } from './last-sso';
+import { setPrefs } from '../lib/prefs';
 
 /** An organisation's sign-in URL. It asks before it ends a session, so that a link alone signs nobody out. */
 export function SsoStartPage(): ReactElement {
@@ -16,7 +16,7 @@ export function SsoStartPage(): ReactElement {
   const noSession = isSignedOut(me.error);
   useEffect(() => {
     if (noSession) window.location.replace(ssoLoginUrl(org, path));
-    else if (arrived) rememberSso(org);
+    else if (arrived) setPrefs({ ssoOrg: org });
   }, [noSession, arrived, org, path]);
   if (arrived) return <Navigate to="/" search={{ org }} replace />;
   return (
