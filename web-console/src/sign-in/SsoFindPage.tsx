@@ -11,7 +11,7 @@ import { BUSY, Sheet } from './parts';
 /** Leads to single sign-on for a person who does not have the organisation's sign-in URL. */
 export function SsoFindPage(): ReactElement {
   const call = useCall();
-  const [org] = useState(lastSso);
+  const org = usePrefs().ssoOrg;
   const [typed, setTyped] = useState('');
   const [sentTo, setSentTo] = useState<string | null>(null);
   const email = bareAddress(typed);
