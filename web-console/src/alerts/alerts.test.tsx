@@ -21,8 +21,8 @@ it('offers the names of streams, and warns of one that does not exist', async ()
   expect(stream.list?.querySelector('[value=ORDERS]')).toBeTruthy();
 });
 
-it('names the target of a finding in the overview on a phone', async () => {
+it('names the target of a finding in the overview', async () => {
   open(A);
-  const cell = (await screen.findByText('ack_wait is shorter than the work takes')).closest('td');
-  expect(cell?.querySelector('.only-phone')?.textContent).toBe('ORDERS / billing-worker');
+  const cell = await screen.findByText(/^ack_wait is shorter than the work takes:/);
+  expect(cell.querySelector('a')?.textContent).toBe('ORDERS / billing-worker');
 });

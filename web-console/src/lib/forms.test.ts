@@ -26,7 +26,7 @@ it('makes the configuration that was meant of amounts with units and decimal com
   const stream = { ...STREAM, maxBytes: '1,5', maxAge: '1 week', maxMsgs: '10k', maxMsgSize: '1MB', dupWindow: '2m' };
   expect(streamErrors(stream)).toEqual({});
   expect(toConfig(stream)).toMatchObject({
-    max_bytes: 1.5e9,
+    max_bytes: 1.5 * 2 ** 30,
     max_age: '168h',
     max_msgs: 10_000,
     max_msg_size: 1e6,
