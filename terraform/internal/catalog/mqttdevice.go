@@ -73,8 +73,8 @@ func planDevice(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 		if why := dueFor(step, env.Time(), "issued_at", "password", "ttl"); why != "" {
 			open(step, "password", "short_password", "issued_at", "expires_at")
 			step.Warnings = append(step.Warnings, "The password is rotated: "+why+".")
-		} else if warning := checkStoredPassword(ctx, env, step.State); warning != "" {
-			step.Warnings = append(step.Warnings, warning)
+		} else {
+			step.Drift = checkStoredPassword(ctx, env, step.State)
 		}
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {

@@ -37,7 +37,7 @@ func TestPlanWarnsOfADevicePasswordThatEndedOutsideTerraform(t *testing.T) {
 		if err := planDevice(t.Context(), &engine.Env{Client: client}, step); err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Join(step.Warnings, " ")
+		got := step.Drift
 		if strings.Contains(got, "press-7") != (want != "") || !strings.Contains(got, want) || step.Plan["password"] != password {
 			t.Errorf("%s: warnings %q, want %q and no rotation", issuance, got, want)
 		}

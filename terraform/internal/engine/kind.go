@@ -101,6 +101,8 @@ type PlanStep struct {
 	Imported bool
 	// Warnings to show.
 	Warnings []string
+	// Drift is a warning with the object's name in its title. Terraform shows only one of the warnings that share a title.
+	Drift string
 }
 
 // Known id forms: a prefix of the kind and 26 characters of a ULID, or the 32 hex digits of billing's ids.

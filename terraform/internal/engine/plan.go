@@ -81,6 +81,9 @@ func (r *Resource) planKind(ctx context.Context, config, state, plan kind.Values
 	for _, text := range step.Warnings {
 		diagnostics.AddWarning("Note on "+r.kind.TypeName(), text)
 	}
+	if step.Drift != "" {
+		diagnostics.AddWarning(fmt.Sprintf("Note on %s %q", r.kind.TypeName(), nameOf(state)), step.Drift)
+	}
 	return step.Plan
 }
 
