@@ -101,7 +101,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                     {kind === 'kv' ? <th className="num">Values</th> : null}
                     <th className="num">Size</th>
                     {kind === 'kv' ? <th className="num from-desk">History</th> : null}
-                    <th className="num from-desk">Kept for</th>
+                    <th className="num from-desk">Time to live</th>
                     <th className="from-desk">Storage</th>
                     <th className="from-desk">Replicas</th>
                   </tr>
@@ -128,7 +128,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                         {bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}
                       </td>
                       {'history' in bucket ? <td className="num from-desk">{bucket.history}</td> : null}
-                      <td className="num ink2 from-desk">{parseDuration(bucket.ttl) ? durationShort(bucket.ttl) : 'ever'}</td>
+                      <td className="num ink2 from-desk">{parseDuration(bucket.ttl) ? durationShort(bucket.ttl) : 'no limit'}</td>
                       <td className="ink2 from-desk">{bucket.storage === 'file' ? 'file' : 'memory'}</td>
                       <td className="from-desk">
                         <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} />

@@ -13,7 +13,7 @@ export function ConsumersPage() {
       <PageHead
         tab="Consumers"
         title="Consumers"
-        facts={<span>Behind counts the messages that are not acknowledged yet, and the age of the oldest.</span>}
+        facts={<span>Lag counts the messages not yet acknowledged. Time lag is the age of the oldest.</span>}
       />
       <ConsumerList
         key={account}

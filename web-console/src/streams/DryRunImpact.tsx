@@ -7,7 +7,7 @@ import { StateMark } from '../ui/StateMark';
 
 const PROGRESS = {
   none: null,
-  incomplete: 'asked once every field is right',
+  incomplete: 'shown when the form is complete',
   asking: 'dry run under way',
   fits: 'dry run: the broker would take it',
   refused: 'dry run: refused',

@@ -246,7 +246,7 @@ final class ConsumerRules {
                     FindingKind.NO_MAX_DELIVER,
                     Severity.INFO,
                     "A failing message is retried for ever",
-                    "There is no max_deliver. A message that always fails keeps its place in the ack window.",
+                    "Deliveries are unlimited. A message that always fails keeps its place in the ack window.",
                     List.of(
                             retried,
                             Evidence.count("Unacknowledged", consumer.info().numAckPending())),
