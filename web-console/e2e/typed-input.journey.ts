@@ -39,7 +39,7 @@ test('the form offers what can work, and shows the refusal of the dry run', asyn
   await page.goto(`${url}${A}/streams/~new`);
   await expect(page.getByRole('radiogroup', { name: 'Replicas' }).getByRole('radio')).toHaveText([
     '1',
-    '3, one a zone',
+    '3, one per zone',
   ]);
   await page.getByLabel('Name').fill('BIG');
   await page.getByLabel('Subjects').fill('big.>,');

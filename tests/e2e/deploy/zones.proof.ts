@@ -156,7 +156,7 @@ test('a new tenant gets from sign-up to the first message', async () => {
   await page.getByLabel('Name').fill('ORDERS');
   await page.getByLabel('Subjects').fill('orders.>');
   await page.getByLabel('Subjects').press('Enter');
-  await expect(page.getByRole('radio', { name: '3, one a zone' })).toBeChecked();
+  await expect(page.getByRole('radio', { name: '3, one per zone' })).toBeChecked();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByRole('heading', { name: /ORDERS/ })).toBeVisible();
   await ada.store('orders.eu.first', 'the first order');

@@ -119,7 +119,7 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
   const subjects = page.getByLabel('Subjects');
   await subjects.fill('orders.>');
   await subjects.press('Enter');
-  await expect(page.getByRole('radio', { name: '3, one a zone' })).toBeChecked();
+  await expect(page.getByRole('radio', { name: '3, one per zone' })).toBeChecked();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByRole('heading', { name: /ORDERS/ })).toBeVisible();
   const { config } = await info(addresses().client, 'ORDERS');

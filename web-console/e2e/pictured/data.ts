@@ -82,7 +82,7 @@ export const DATA: readonly Shot[] = [
   { name: 'consumer-fresh', path: `${A}/streams/ORDERS/consumers/fulfilment` },
   { name: 'consumer-create', path: `${A}/streams/ORDERS/consumers/~new`, act: async (page) => {
     await page.getByLabel('Name').fill('invoice-worker');
-    await page.getByLabel('Only subjects').fill('orders.*.paid,');
+    await page.getByLabel('Filter subjects').fill('orders.*.paid,');
     await page.getByLabel('Maximum deliveries').fill('5');
   } },
   { name: 'consumer-edit', path: `${A}/streams/ORDERS/consumers/billing-worker/edit`, act: async (page) => {

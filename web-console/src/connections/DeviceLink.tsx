@@ -1,4 +1,5 @@
 import { Link, useParams } from '@tanstack/react-router';
+import { ReadableName } from '../frame/ReadableName';
 import type { Connection } from './api';
 
 /** A link to an MQTT device of the account that is open. */
@@ -22,5 +23,12 @@ export function DeviceLink({
 /** The name of a connection's user, linked if that is a device. */
 export function UserName({ credential }: Pick<Connection, 'credential'>) {
   const { is_device: isDevice, user_id: id, user_name: name } = credential;
-  return isDevice && id ? <DeviceLink id={id}>{name}</DeviceLink> : <span className="mono">{name}</span>;
+  const { account } = useParams({ from: '/accounts/$account' });
+  return isDevice && id ? (
+    <DeviceLink id={id}>{name}</DeviceLink>
+  ) : (
+    <span className="mono">
+      <ReadableName account={account} name={name} />
+    </span>
+  );
 }

@@ -104,7 +104,7 @@ function Detail({ connector }: { connector: Connector }) {
         <Note
           tone={status.state === 'stalled' ? 'fault' : status.state === 'retrying' ? 'watch' : 'held'}
           mark={STATES[status.state].state}
-          title={status.cause ? CAUSES[status.cause] : 'The connector is not copying'}
+          title={status.cause ? CAUSES[status.cause] : `The connector is ${status.state}`}
           actions={
             position ? (
               <Button size="compact" blocked={denied} onClick={() => setSkipping({ position, reason, cause })}>

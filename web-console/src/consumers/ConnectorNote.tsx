@@ -2,7 +2,7 @@ import { type RelationNode, useRelations } from '../api/relations';
 import type { Consumer } from '../api/types';
 import { ButtonLink } from '../ui/Button';
 import { Note } from '../ui/states';
-import { connectorIdOf } from '../streams/list-parts';
+import { connectorIdOf } from '../frame/ReadableName';
 
 interface Owner {
   id: string;

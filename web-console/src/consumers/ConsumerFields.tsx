@@ -66,11 +66,11 @@ interface Props {
 }
 
 const DELIVER = [
-  { value: 'all', label: 'First message' },
-  { value: 'last', label: 'Newest' },
+  { value: 'all', label: 'First' },
+  { value: 'last', label: 'Last' },
   { value: 'new', label: 'From now on' },
-  { value: 'by_start_sequence', label: 'A sequence' },
-  { value: 'by_start_time', label: 'A time' },
+  { value: 'by_start_sequence', label: 'Sequence' },
+  { value: 'by_start_time', label: 'Time' },
   { value: 'last_per_subject', label: 'Last per subject' },
 ] as const;
 
@@ -89,10 +89,10 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
         </div>
       </div>
       <div className="form-group">
-        <h2>Takes</h2>
+        <h2>Messages</h2>
         <div>
           <Field
-            label="Only subjects"
+            label="Filter subjects"
             optional
             error={form.errors.filters}
             help={outside ? `${outside} matches nothing that ${streamName} keeps (${kept.join(', ')}).` : 'Empty takes every subject of the stream.'}

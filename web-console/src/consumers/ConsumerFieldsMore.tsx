@@ -18,16 +18,16 @@ interface Props {
 
 export function Acknowledgement({ form, editing }: Props) {
   const values = form.values;
-  const words = { explicit: 'It is acknowledged', all: 'A later one is', none: 'It is delivered', flow_control: 'Flow control says so' };
+  const words = { explicit: 'Each message', all: 'Cumulative', none: 'None', flow_control: 'Flow control' };
   return (
     <div className="form-group">
       <h2>Acknowledgement</h2>
       <div>
         {editing ? (
-          <Locked label="A message is done when" value={words[values.ack]} why="Fixed when the consumer is made." />
+          <Locked label="Ack policy" value={words[values.ack]} why="Fixed when the consumer is made." />
         ) : (
           <Choice
-            label="A message is done when"
+            label="Ack policy"
             value={values.ack}
             onChange={(value) => form.setFieldValue('ack', value)}
             options={(['explicit', 'all', 'none'] as const).map((value) => ({ value, label: words[value] }))}

@@ -4,7 +4,8 @@ import { count } from '../lib/format';
 import { Ago } from '../ui/Ago';
 import type { Column } from '../ui/DataTable';
 import { SubjectList } from '../ui/SubjectChip';
-import { ConsumerName, Figure, LagCell, NameCell, rateText } from '../streams/list-parts';
+import { ReadableName } from '../frame/ReadableName';
+import { Figure, LagCell, NameCell, rateText } from '../streams/list-parts';
 
 function figure(
   id: string,
@@ -41,7 +42,7 @@ export function consumerColumns(account: string, withStream: boolean, stale: boo
               to="/accounts/$account/streams/$stream/consumers/$consumer"
               params={{ account, stream: row.stream_name, consumer: row.name }}
             >
-              <ConsumerName account={account} name={row.name} />
+              <ReadableName account={account} name={row.name} />
             </Link>
           </NameCell>
           {withStream ? (

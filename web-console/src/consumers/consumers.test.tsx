@@ -49,7 +49,7 @@ it('saves only the fields that were changed, and locks what the broker fixes', a
   const state = freightState();
   const { router, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
   const most = await screen.findByLabelText('Maximum pending acks');
-  expect(screen.getByLabelText<HTMLInputElement>('A message is done when').readOnly).toBe(true);
+  expect(screen.getByLabelText<HTMLInputElement>('Ack policy').readOnly).toBe(true);
   await user.clear(most);
   await user.type(most, '2500');
   expect(screen.getByText('1 field changed')).toBeTruthy();
@@ -64,7 +64,7 @@ it('asks before a new filter lets an interest stream drop messages', async () =>
   const { api, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
   editRemoves(api, 'filter_subject', 'orders.eu.paid', 44_360, false);
   await screen.findByPlaceholderText('orders.>');
-  await user.type(screen.getByLabelText(/Only subjects/), '{Backspace}orders.eu.paid,');
+  await user.type(screen.getByLabelText(/Filter subjects/), '{Backspace}orders.eu.paid,');
   await user.click(screen.getByRole('button', { name: 'Save changes' }));
   const dialog = await screen.findByRole('dialog');
   expect(dialog.textContent).toMatch(/Stored messages removedabout [\d,]+/);

@@ -82,7 +82,7 @@ function Origins({ of }: { of: Stream | KvBucket }) {
           <Table.Thead>
             <Table.Tr>
               <Table.Th miw={120}>Origin</Table.Th>
-              <Table.Th className="from-desk">Takes</Table.Th>
+              <Table.Th className="from-desk">Filter</Table.Th>
               <Table.Th>State</Table.Th>
               <Table.Th className="num from-desk">Behind</Table.Th>
               <Table.Th className="num from-desk">Copied up to</Table.Th>

@@ -29,7 +29,7 @@ it('gives the first stream the replicas of the project', async () => {
 
 it('makes a bucket with one replica when that is chosen', async () => {
   const { state, user } = renderApp(`${A}/kv/~new`, { ...emptyState(), minReplicas: 3 });
-  expect(await screen.findByRole('radio', { name: '3, one a zone', checked: true })).toBeTruthy();
+  expect(await screen.findByRole('radio', { name: '3, one per zone', checked: true })).toBeTruthy();
   await user.type(screen.getByLabelText('Name'), ' cache ');
   await user.click(screen.getByRole('radio', { name: '1' }));
   expect(screen.getByText(/An exception to the project’s minimum of 3/)).toBeTruthy();

@@ -82,7 +82,7 @@ export function ReplicasField({ value, onChange, of }: { value: Replicas; onChan
       short
       value={value}
       onChange={onChange}
-      options={replicaChoices(project, first).map((choice) => ({ value: choice, label: choice === '3' ? '3, one a zone' : choice }))}
+      options={replicaChoices(project, first).map((choice) => ({ value: choice, label: choice === '3' ? '3, one per zone' : choice }))}
       help={replicaWords(value, of) + below}
     />
   );

@@ -8,7 +8,8 @@ import { fullness } from '../lib/stream-words';
 import { useNow } from '../lib/use-now';
 import { useRates } from '../lib/use-rates';
 import { FlowGauge, type Outlet } from '../ui/FlowGauge';
-import { ConsumerName, rateText } from './list-parts';
+import { ReadableName } from '../frame/ReadableName';
+import { rateText } from './list-parts';
 
 const MOST_OUTLETS = 5;
 
@@ -18,7 +19,7 @@ function outletOf(consumer: ConsumerSummary, account: string): Outlet {
     key: consumer.name,
     name: (
       <Link className="resource" to="/accounts/$account/streams/$stream/consumers/$consumer" params={{ account, stream: consumer.stream_name, consumer: consumer.name }}>
-        <ConsumerName account={account} name={consumer.name} />
+        <ReadableName account={account} name={consumer.name} />
       </Link>
     ),
     valve: tone === 'held' ? 'held' : 'open',

@@ -6,9 +6,6 @@ import { useNow } from '../lib/use-now';
 import type { Column, Sort } from '../ui/DataTable';
 import { LevelTube } from '../ui/LevelTube';
 import { StateMark } from '../ui/StateMark';
-import { api, body } from '../api/client';
-import { useQuery } from '../api/use-query';
-import { useDenied } from '../frame/permissions';
 
 /** The order that an address names, if a column has it. */
 export function sortIn<Row>(text: string | undefined, columns: readonly Column<Row>[]): Sort | undefined {
@@ -92,27 +89,4 @@ export function changed<Search extends object>(
   return Object.fromEntries(
     Object.entries({ ...search, ...change }).filter(([, value]) => value !== undefined && value !== ''),
   ) as Search;
-}
-
-/** The connector that a consumer is named after. */
-export const connectorIdOf = (consumer: string) => /^connector-(conn_[0-9A-Z]{26})(-reset)?$/.exec(consumer)?.[1];
-
-function ConnectorName({ account, connector }: { account: string; connector: string }) {
-  const name = useQuery({
-    queryKey: ['connectors', account, 'names'],
-    queryFn: async () =>
-      body(
-        await api.GET('/v1/accounts/{account}/connectors', {
-          params: { path: { account }, query: { 'page[size]': 100 } },
-        }),
-      ),
-    enabled: useDenied('connectors:read') === null,
-  }).data?.data.find(({ id }) => id === connector)?.name;
-  return `${name ?? connector} (connector)`;
-}
-
-/** A connector's consumer goes by its connector's name. */
-export function ConsumerName({ account, name }: { account: string; name: string }) {
-  const connector = connectorIdOf(name);
-  return connector ? <ConnectorName account={account} connector={connector} /> : name;
 }

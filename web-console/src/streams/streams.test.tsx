@@ -19,7 +19,7 @@ it('creates the stream that the form shows, with one idempotency key', async () 
 
 it('offers three replicas first in a production project', async () => {
   renderApp(`${A}/streams/~new`, freightState());
-  expect(await screen.findByRole('radio', { name: '3, one a zone', checked: true })).toBeTruthy();
+  expect(await screen.findByRole('radio', { name: '3, one per zone', checked: true })).toBeTruthy();
 });
 
 it('names the stream whose subjects overlap and mends it on a press', async () => {
