@@ -1,6 +1,7 @@
 package provider_test
 
 import (
+	"errors"
 	"regexp"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestImportedMirrorIsPromotedOnlyByItsOwnSubjects(t *testing.T) {
 		mirror := kind.Values{"name": "ORDERS"}
 		step := &engine.PlanStep{Kind: catalog.Stream, Config: kind.Values{"subjects": subjects},
 			State: kind.Values{"mirror": mirror}, Plan: kind.Values{"mirror": mirror, "subjects": subjects}}
-		if err := catalog.Stream.Plan(t.Context(), &engine.Env{}, step); err != nil {
+		if err := catalog.Stream.Plan(t.Context(), &engine.Env{Problem: errors.New("no client")}, step); err != nil {
 			t.Fatal(err)
 		}
 		if (step.Plan["mirror"] == nil) != promoted || (len(step.Warnings) == 1) != promoted {
