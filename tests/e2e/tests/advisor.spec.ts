@@ -227,14 +227,14 @@ test('dead letters, a stalled mirror and a dead site reach Slack and PagerDuty, 
   const make = safely(client);
   await make.stream('ORPHAN', { subjects: [], mirror: { name: 'NOWHERE' }, max_bytes: -1 });
   (await (await make.js.consumers.get('JOBS', 'forgetful')).next())?.term();
-  await expect
-    .poll(check)
-    .toEqual([
-      'dead_letters_waiting forgetful',
-      'edge_site_disconnected kiosk',
-      'no_byte_limit ORPHAN',
-      'origin_stalled ORPHAN',
-    ]);
+  await expect.poll(check).toEqual([
+    // Nobody pulls from these, which is only advice until they are five minutes behind.
+    ...['endless', 'failing', 'forgetful', 'reader'].map((name) => `consumer_behind ${name}`),
+    'dead_letters_waiting forgetful',
+    'edge_site_disconnected kiosk',
+    'no_byte_limit ORPHAN',
+    'origin_stalled ORPHAN',
+  ]);
   const sent = (part: string) => notices.filter(({ body }) => body.includes(part)).length;
   await expect.poll(() => [sent('"blocks"'), sent('"trigger"')]).toEqual([3, 3]);
 
