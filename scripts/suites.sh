@@ -188,7 +188,7 @@ suite_regions() {
 }
 
 suite_workers() {
-  install_go_tools; install_browser; install_clients; short_lived_nodes
+  need_java; install_go_tools; install_browser; install_clients; short_lived_nodes
   (cd "$ROOT/tests/e2e" && npx playwright test --project=workers)
 }
 
