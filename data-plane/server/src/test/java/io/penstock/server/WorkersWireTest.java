@@ -4,6 +4,7 @@ import static io.penstock.server.TestingClient.PATIENCE;
 import static io.penstock.server.TestingClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.ConsumeOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -113,6 +115,22 @@ class WorkersWireTest {
             try (TestingClient client = worker(delivery)) {
                 take(push ? client.nats().subscribe("to", "g") : pull(client, stream, 3), 3, delivery);
             }
+        }
+    }
+
+    @Test
+    void aPrefetchThatOutlastsTheClientsHeartbeatAlarmIsDoneOnce() throws Exception {
+        queue("PREFETCH", 100, LONG_WAIT + HOLD);
+        try (TestingClient client = worker(1)) {
+            // The client checks for silence every 4.5 s, and pulls again only after 25 jobs.
+            ConsumeOptions options =
+                    ConsumeOptions.builder().batchSize(100).expiresIn(3000).build();
+            client.nats().getConsumerContext("PREFETCH", "c").consume(options, job -> {
+                TimeUnit.SECONDS.sleep(job.metaData().streamSequence() <= 10 ? 1 : 0);
+                job.ack();
+            });
+            client.await("CONSUMER.INFO.PREFETCH.c", "/ack_floor/stream_seq", 100);
+            client.await("CONSUMER.INFO.PREFETCH.c", "/delivered/consumer_seq", 100);
         }
     }
 

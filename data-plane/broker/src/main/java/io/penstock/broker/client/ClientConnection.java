@@ -3,6 +3,7 @@ package io.penstock.broker.client;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
+import io.penstock.broker.hold.HoldHeartbeats;
 import io.penstock.broker.hold.WorkerHolds;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
@@ -25,6 +26,7 @@ public final class ClientConnection extends UserConnection {
     public final ClientSession session;
 
     final WorkerHolds workerHolds;
+    private final HoldHeartbeats heartbeats;
 
     /** Written by the loop before the connection is in any graph; read by all lanes. */
     boolean echo = true;
@@ -38,6 +40,7 @@ public final class ClientConnection extends UserConnection {
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
         this.workerHolds = new WorkerHolds(lane.loop);
+        this.heartbeats = new HoldHeartbeats(lane.loop, workerHolds, () -> publisher.pulled.sendHeartbeats(this));
         this.session = new ClientSession(this);
         applyTrace();
     }
@@ -80,7 +83,13 @@ public final class ClientConnection extends UserConnection {
         boolean mayAck = tracksReplies || permissions().canPublish(mark.ackSubject());
         if (mayAck && !workerHolds.add(account, mark)) {
             account.graph().lane(from).unheld++;
+        } else if (mayAck && isJava()) {
+            heartbeats.start();
         }
+    }
+
+    boolean isJava() {
+        return "java".equals(request().language());
     }
 
     @Override

@@ -127,7 +127,7 @@ public final class Publisher {
                 refuse(message, ErrorText.replyDenied(message.reply()));
                 return Verdict.DENIED;
             }
-            pulled.note(message.subjectSlice(), message.replySlice());
+            pulled.note(message);
         }
         Restriction restriction = account.restriction();
         return restriction != Restriction.NONE && refuseRestricted(message, restriction)

@@ -2,6 +2,7 @@ package io.penstock.broker.client;
 
 import io.penstock.broker.Connection;
 import io.penstock.broker.hold.LostPulls;
+import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -10,7 +11,7 @@ import java.util.Set;
 
 /**
  * The consumers that one client pulled from last, each with the reply subject of its last pull, charged to the account.
- * Owned by the connection's loop; any thread may read the names. A pull from a known consumer allocates nothing.
+ * Owned by the connection's loop; any thread may read the names.
  */
 final class PulledConsumers {
     static final int MAX_CONSUMERS = 16;
@@ -40,9 +41,16 @@ final class PulledConsumers {
         /** Zero if the reply subject did not fit. */
         int replyLength;
 
+        /** Whether a Java client asked for idle heartbeats. */
+        boolean heartbeats;
+
         Pull(Slice subject) {
             this.subject = Arrays.copyOfRange(subject.bytes(), subject.offset(), subject.offset() + subject.length());
             this.name = subject.text().substring(PULL.length);
+        }
+
+        String reply() {
+            return new String(reply, 0, replyLength, StandardCharsets.ISO_8859_1);
         }
     }
 
@@ -51,7 +59,9 @@ final class PulledConsumers {
     }
 
     /** Remembers the consumer if the subject is a pull request; the oldest one makes room. */
-    void note(Slice subject, Slice reply) {
+    void note(Envelope message) {
+        Slice subject = message.subjectSlice();
+        Slice reply = message.replySlice();
         int length = subject.length() - PULL.length;
         if (length <= 0 || length > MAX_NAME_BYTES || subject.at(0) != '$' || !subject.startsWith(PULL)) {
             return;
@@ -65,6 +75,9 @@ final class PulledConsumers {
         }
         pull.replyLength = reply.length() > MAX_REPLY_BYTES ? 0 : reply.length();
         System.arraycopy(reply.bytes(), reply.offset(), pull.reply, 0, pull.replyLength);
+        pull.heartbeats = connection instanceof ClientConnection client
+                && client.isJava()
+                && new String(message.payload(), StandardCharsets.ISO_8859_1).contains("idle_heartbeat");
         if (lost != null) {
             lost.pulledAgain(pull.name);
         }
@@ -105,9 +118,16 @@ final class PulledConsumers {
     private void askToPullAgain(String name) {
         for (Pull pull : pulls) {
             if (pull.name.equals(name) && pull.replyLength > 0 && connection instanceof ClientConnection client) {
-                String reply = new String(pull.reply, 0, pull.replyLength, StandardCharsets.ISO_8859_1);
-                String counts = "java".equals(client.request().language()) ? JAVA_RESET : "";
-                client.sendStatus(reply, "NATS/1.0 409 Leadership Change\r\n" + counts + "\r\n");
+                String counts = client.isJava() ? JAVA_RESET : "";
+                client.sendStatus(pull.reply(), "NATS/1.0 409 Leadership Change\r\n" + counts + "\r\n");
+            }
+        }
+    }
+
+    void sendHeartbeats(ClientConnection client) {
+        for (Pull pull : pulls) {
+            if (pull.heartbeats && pull.replyLength > 0 && client.workerHolds.mayHold(pull.name)) {
+                client.sendStatus(pull.reply(), "NATS/1.0 100 Idle Heartbeat\r\n\r\n");
             }
         }
     }

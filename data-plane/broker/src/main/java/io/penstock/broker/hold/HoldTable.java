@@ -15,6 +15,7 @@ public final class HoldTable {
     /** The heap of an entry with its string and its nodes in both collections. */
     private static final int ENTRY_BYTES = 176;
 
+    private static final int MAX_SEARCHED_ENTRIES = 2_000;
     private static final long MIN_INTERVAL_NANOS = 100_000_000L;
 
     /** With three progress acks in each wait, one may be lost. */
@@ -90,6 +91,12 @@ public final class HoldTable {
             bySubject = new HashMap<>(bySubject);
             peak = size();
         }
+    }
+
+    /** Whether it has a message of {@code stream.consumer}. A table that is too large to search is assumed to. */
+    boolean mayHold(String consumer) {
+        String tokens = "." + consumer + ".";
+        return size() > MAX_SEARCHED_ENTRIES || bySubject.keySet().stream().anyMatch(ack -> ack.contains(tokens));
     }
 
     /** Makes every message due for its return, because the worker is gone. */

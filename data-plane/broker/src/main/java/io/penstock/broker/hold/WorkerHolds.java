@@ -91,6 +91,10 @@ public final class WorkerHolds implements MemoryHolder {
         }
     }
 
+    public synchronized boolean mayHold(String consumer) {
+        return table != null && table.mayHold(consumer);
+    }
+
     public synchronized void close(ClosedReason reason) {
         closed = reason;
         if (table != null && WORKER_GONE.contains(reason)) {
