@@ -14,7 +14,8 @@ public final class ConnectorSubjects {
     public static final String REASON = "the consumer belongs to a connector";
 
     private static final String PREFIX = "connector-conn_";
-    private static final String NAME = PREFIX + "[0-9A-Z]{26}";
+    private static final int ID_LENGTH = 26;
+    private static final String NAME = PREFIX + "[0-9A-Z]{" + ID_LENGTH + "}";
     private static final Pattern USER = Pattern.compile(NAME);
     private static final Pattern CONSUMER = Pattern.compile(NAME + "(-reset)?");
     private static final Pattern RESERVED = Pattern.compile(
@@ -48,9 +49,10 @@ public final class ConnectorSubjects {
     /** Spares ordinary acks and pulls the allocations of a match. */
     private static boolean hasMark(Slice subject) {
         byte[] bytes = subject.bytes();
-        int last = subject.offset() + subject.length() - MARK.length;
+        int last = subject.offset() + subject.length() - MARK.length - ID_LENGTH;
         for (int at = subject.offset(); at <= last; at++) {
-            if (bytes[at] == '.' && Arrays.equals(bytes, at, at + MARK.length, MARK, 0, MARK.length)) {
+            if (bytes[at + MARK.length - 1] == '_'
+                    && Arrays.equals(bytes, at, at + MARK.length, MARK, 0, MARK.length)) {
                 return true;
             }
         }
