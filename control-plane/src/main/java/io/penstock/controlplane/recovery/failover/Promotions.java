@@ -22,15 +22,19 @@ import java.util.function.Supplier;
 /** Makes a mirror take the place of its origin. */
 @ApplicationScoped
 class Promotions {
-    private final Followers followers;
+    private final StreamDependents dependents;
     private final JetStream jetStream;
     private final BrokerAudit audit;
     private final Event<StreamOpened> opened;
     private final Regions regions;
 
     Promotions(
-            JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened, Followers followers) {
-        this.followers = followers;
+            JetStream jetStream,
+            BrokerAudit audit,
+            Regions regions,
+            Event<StreamOpened> opened,
+            StreamDependents dependents) {
+        this.dependents = dependents;
         this.regions = regions;
         this.jetStream = jetStream;
         this.audit = audit;
@@ -80,7 +84,7 @@ class Promotions {
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
         StreamInfo info = new StreamInfo(StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion));
-        followers.follow(account, List.of(info));
+        dependents.follow(account, List.of(info));
         return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 

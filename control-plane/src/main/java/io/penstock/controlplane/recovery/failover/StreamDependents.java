@@ -15,15 +15,15 @@ import org.jboss.logging.Logger;
  * covers promotions by NATS clients and a control plane that stopped halfway.
  */
 @ApplicationScoped
-public class Followers {
-    private static final Logger LOG = Logger.getLogger(Followers.class);
+public class StreamDependents {
+    private static final Logger LOG = Logger.getLogger(StreamDependents.class);
 
     private final Tenancy tenancy;
     private final Locator locator;
     private final Regions regions;
     private final Event<LiveStreams.Seen> seen;
 
-    Followers(Tenancy tenancy, Locator locator, Regions regions, Event<LiveStreams.Seen> seen) {
+    StreamDependents(Tenancy tenancy, Locator locator, Regions regions, Event<LiveStreams.Seen> seen) {
         this.tenancy = tenancy;
         this.locator = locator;
         this.regions = regions;
