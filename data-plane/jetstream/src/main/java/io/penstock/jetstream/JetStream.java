@@ -500,6 +500,11 @@ public final class JetStream implements AutoCloseable {
         }
 
         @Override
+        public boolean hasPromotedStream(String account) {
+            return !hosts.accounts().formerNames(account).isEmpty();
+        }
+
+        @Override
         public List<String> equivalentSubjects(String account, String subject) {
             return Redirects.equivalents(hosts.accounts().formerNames(account), subject);
         }

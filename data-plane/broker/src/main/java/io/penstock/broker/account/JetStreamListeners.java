@@ -54,6 +54,16 @@ public final class JetStreamListeners {
         return all.hasNext() ? all.next().refusal(subject) : null;
     }
 
+    /** As {@link AccountListener#hasPromotedStream}. */
+    public boolean hasPromotedStream(Account account) {
+        for (AccountListener listener : listeners) {
+            if (listener.hasPromotedStream(account.name())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** As {@link AccountListener#equivalentSubjects}. */
     public List<String> equivalentSubjects(Account account, String subject) {
         for (AccountListener listener : listeners) {

@@ -1,5 +1,7 @@
 package io.penstock.broker.client;
 
+import io.penstock.broker.Account;
+import io.penstock.broker.account.JetStreamListeners;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
@@ -11,7 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -30,6 +32,7 @@ public final class PublishGuard {
     /** Null for a user without denials. Its answers are not cached, because a promotion changes them. */
     private final Predicate<String> deniedUnderOtherName;
 
+    private final BooleanSupplier hasPromotedStream;
     private final SubscriptionMemory memory;
     private final byte[][] subjects = new byte[CACHED][];
     private final boolean[] answers = new boolean[CACHED];
@@ -52,14 +55,15 @@ public final class PublishGuard {
      * @param ofUser whose denials also hold for the subjects behind {@code $MQTT.send.} and behind the API of this
      *     server's JetStream domain
      * @param domain null for none
-     * @param equivalents gives the subjects that JetStream treats alike; a denial of one holds for all
+     * @param jetStream gives the subjects that it treats alike; a denial of one holds for all
      */
     public PublishGuard(
             Permissions permissions,
             Permissions ofUser,
             String domain,
             SubscriptionMemory memory,
-            Function<String, List<String>> equivalents) {
+            JetStreamListeners jetStream,
+            Account account) {
         PublishRights denials =
                 new PublishRights(false, List.of(), ofUser.publish().deny());
         this.deniedIndirectly = subject -> subject.startsWith(MqttTopics.SEND_PREFIX)
@@ -67,9 +71,12 @@ public final class PublishGuard {
                 : domain != null && !denials.allows(LinkRules.withoutDomain(subject, domain));
         this.deniedUnderOtherName = denials.allowsAll()
                 ? null
-                : subject ->
-                        !equivalents.apply(domain == null ? subject : LinkRules.withoutDomain(subject, domain)).stream()
-                                .allMatch(denials::allows);
+                : subject -> !jetStream
+                        .equivalentSubjects(
+                                account, domain == null ? subject : LinkRules.withoutDomain(subject, domain))
+                        .stream()
+                        .allMatch(denials::allows);
+        this.hasPromotedStream = () -> jetStream.hasPromotedStream(account);
         this.memory = memory;
         this.permissions = permissions;
     }
@@ -91,6 +98,7 @@ public final class PublishGuard {
                 && subject.length > 1
                 && subject[0] == '$'
                 && subject[1] == 'J'
+                && hasPromotedStream.getAsBoolean()
                 && deniedUnderOtherName.test(new String(subject, StandardCharsets.ISO_8859_1));
     }
 

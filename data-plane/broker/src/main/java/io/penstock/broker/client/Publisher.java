@@ -71,7 +71,8 @@ public final class Publisher {
                 permissions,
                 connection.context.node().identity().domain(),
                 connection.memory,
-                subject -> connection.context.jetStream().equivalentSubjects(bound, subject));
+                connection.context.jetStream(),
+                bound);
         management = connection.identity().management();
         mayUseConnectors = ConnectorSubjects.areOpenTo(connection.identity());
         guarded = !permissions.publishesFreely();

@@ -31,6 +31,11 @@ public interface AccountListener {
         return null;
     }
 
+    /** Whether {@link #equivalentSubjects} can find any. Allocates nothing. */
+    default boolean hasPromotedStream(String account) {
+        return false;
+    }
+
     /** The subjects that JetStream treats like this one, because a promoted stream has several names. */
     default List<String> equivalentSubjects(String account, String subject) {
         return List.of();

@@ -92,7 +92,8 @@ final class LeafPublisher {
                 link.permissions(),
                 link.context.identity().domain(),
                 memory,
-                subject -> link.context.clients().jetStream().equivalentSubjects(account, subject));
+                link.context.clients().jetStream(),
+                account);
         guardsAll = !inbound.publish().allow().isEmpty()
                 || !inbound.publish().deny().stream().allMatch(subject -> subject.startsWith("$"));
     }
