@@ -96,8 +96,10 @@ class FailoverLossTest extends TestingFailover {
                 .contains("stream M has already taken over");
     }
 
-    @Test
-    void workOnAQueueThatWasCreatedAgainDoesNotFinishTheEarlierJobs() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void workOnAQueueThatWasCreatedAgainDoesNotFinishTheEarlierJobs(int secondsAhead) {
+        eastRegion.loops.skew = secondsAhead * SECOND;
         mirrored("S", QUEUE);
         west.consumer("S", "c", "");
         publish(west, 1, 2);

@@ -33,6 +33,9 @@ final class TestingLoops {
     /** Compared with no other clock until {@link #watchClock}. */
     final NodeClock clock;
 
+    /** How far this node's wall clock is ahead, in nanoseconds. */
+    long skew;
+
     private boolean clockWatched;
 
     /** The loop whose task runs; null in the test's own code. */
@@ -150,7 +153,7 @@ final class TestingLoops {
 
         @Override
         public long now() {
-            return clockWatched ? clock.now() : base.now();
+            return clockWatched ? clock.now() : base.now() + skew;
         }
 
         @Override

@@ -4,6 +4,8 @@ import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.FailoverRecord;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
@@ -54,7 +56,10 @@ final class Removals {
 
     /** Below this sequence, a message that the origin lacks may be one that it never had. */
     private long knownFrom(OriginState origin) {
-        boolean recreated = origin.created() > stream.machine().created();
+        SourcePosition former = stream.machine().features().positions().of(SourcePositions.FORMER_ORIGIN);
+        // The creation times cover an origin that was replaced before this became a failover mirror.
+        boolean recreated = !former.identity().isEmpty()
+                || origin.created() > stream.machine().created();
         return Math.max(
                 recreated ? store.sequenceAt(origin.created()) : 0,
                 hasSkipped(origin) ? origin.skipped().last() + 1 : 0);

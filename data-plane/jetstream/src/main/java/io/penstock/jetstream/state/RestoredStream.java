@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -82,7 +83,7 @@ public final class RestoredStream {
 
     /** Takes a position that the archive states, after its messages: the message that showed it may be gone. */
     public void position(SourcePosition position) {
-        if (scratch.sources().containsKey(position.key())) {
+        if (scratch.sources().containsKey(position.key()) || position.key().equals(SourcePositions.FORMER_ORIGIN)) {
             scratch.features().positions().put(position);
         }
     }

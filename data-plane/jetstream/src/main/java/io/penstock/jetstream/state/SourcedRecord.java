@@ -97,8 +97,13 @@ public final class SourcedRecord {
             return ApplyResult.Status.ABSENT;
         }
         SourcePositions positions = stream.features().positions();
-        positions.put(new SourcePosition(
-                key, in.text(), in.varint(), in.varint(), positions.of(key).storedAt()));
+        SourcePosition last = positions.of(key);
+        String identity = in.text();
+        if (Failover.isMirror(stream.config()) && !last.identity().equals(identity)) {
+            positions.put(new SourcePosition(
+                    SourcePositions.FORMER_ORIGIN, last.identity(), last.sequence(), last.time(), last.storedAt()));
+        }
+        positions.put(new SourcePosition(key, identity, in.varint(), in.varint(), last.storedAt()));
         stream.messages().touched();
         return ApplyResult.Status.DONE;
     }

@@ -18,6 +18,9 @@ public final class SourcePositions implements OptionalState {
     /** The most sources of one stream. As many positions of removed sources are kept. */
     public static final int MAX_SOURCES = 2_000;
 
+    /** The key under which a failover mirror keeps its last position in an origin of another identity. */
+    public static final String FORMER_ORIGIN = ">";
+
     private static final int POSITION_BYTES = 200;
 
     private final TreeMap<String, SourcePosition> byKey = new TreeMap<>();
@@ -55,7 +58,9 @@ public final class SourcePositions implements OptionalState {
             if (before.contains(position.key()) && after.contains(position.key())) {
                 continue;
             }
-            if (position.storedAt() < firstSequence || position.key().equals(Source.MIRROR_KEY)) {
+            if (position.storedAt() < firstSequence
+                    || position.key().equals(Source.MIRROR_KEY)
+                    || (position.key().equals(FORMER_ORIGIN) && !after.contains(Source.MIRROR_KEY))) {
                 remove(position);
             } else if (!after.contains(position.key())) {
                 retired.add(position);
