@@ -51,6 +51,11 @@ public interface Account {
 
     void updateTraceSampling(TraceSampling sampling);
 
+    /** Whether it is a tenant's account, whose claims have a signing key for the control plane. */
+    boolean isManaged();
+
+    void setManaged(boolean managed);
+
     /** Whether none of its messages and interest cross a gateway. */
     boolean isRegionLocal();
 

@@ -18,6 +18,7 @@ import java.util.List;
  * @param management whether it is the control plane; see {@link Management}
  * @param bearer whether the JWT admits whoever shows it
  * @param grant the answer of the auth callout that admitted it, else null
+ * @param tenantSigned whether a tenant-held key signed the user, so that its key and name may repeat another user's
  */
 public record Identity(
         String user,
@@ -30,7 +31,8 @@ public record Identity(
         String expiryError,
         boolean management,
         boolean bearer,
-        Grant grant) {
+        Grant grant,
+        boolean tenantSigned) {
 
     public static final String USER_EXPIRED = "User Authentication Expired";
     public static final String ACCOUNT_EXPIRED = "Account Authentication Expired";
@@ -46,6 +48,22 @@ public record Identity(
      * @param bytes the size of the answer
      */
     public record Grant(String account, UserClaims sentinel, UserClaims user, int bytes) {}
+
+    /** A user that no tenant-held key signed. */
+    public Identity(
+            String user,
+            String nkey,
+            String jwt,
+            String issuerKey,
+            String nameTag,
+            List<String> tags,
+            Instant expires,
+            String expiryError,
+            boolean management,
+            boolean bearer,
+            Grant grant) {
+        this(user, nkey, jwt, issuerKey, nameTag, tags, expires, expiryError, management, bearer, grant, false);
+    }
 
     /** A user that no callout admitted. */
     public Identity(

@@ -14,6 +14,14 @@ public final class Management {
     /** A management connection of this name carries schema bundles. The account's payload limit does not apply to it. */
     public static final String SCHEMAS_CONNECTION = "penstock-schemas";
 
+    /** Prefix of the name that a connector's user and its consumer share. */
+    public static final String CONNECTOR_PREFIX = "connector-conn_";
+
+    public static final int CONNECTOR_ID_LENGTH = 26;
+
+    /** That name as a regular expression. */
+    public static final String CONNECTOR_NAME = CONNECTOR_PREFIX + "[0-9A-Z]{" + CONNECTOR_ID_LENGTH + "}";
+
     /** Most management connections of one account on one node. */
     public static final int MAX_CONNECTIONS = 32;
 

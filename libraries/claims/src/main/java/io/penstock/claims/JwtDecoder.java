@@ -36,6 +36,20 @@ public final class JwtDecoder {
         return expect(UserClaims.class, token);
     }
 
+    /** The claims of a user's token that {@link #decodeUser} has accepted before. The signature is not checked again. */
+    public static UserClaims rereadUser(String token) throws InvalidTokenException {
+        try {
+            JWSObject jws = JWSObject.parse(token);
+            if (read(payload(jws), jws.getHeader().getAlgorithm().equals(JwtAlgorithm.OLD))
+                    instanceof UserClaims user) {
+                return user;
+            }
+            throw new InvalidTokenException("not a user's token");
+        } catch (ParseException e) {
+            throw new InvalidTokenException("not a JWT of three base64url parts", e);
+        }
+    }
+
     /** The claims of a token that must be an account's. */
     public static AccountClaims decodeAccount(String token) throws InvalidTokenException {
         return expect(AccountClaims.class, token);
@@ -69,9 +83,7 @@ public final class JwtDecoder {
             throw new InvalidTokenException(
                     "unexpected algorithm " + jws.getHeader().getAlgorithm());
         }
-        JsonObject payload =
-                new JsonObject("payload", JSONObjectUtils.parse(jws.getPayload().toString()));
-        Claims claims = read(payload, old);
+        Claims claims = read(payload(jws), old);
         byte[] signed =
                 old ? jws.getParsedParts()[1].toString().getBytes(StandardCharsets.US_ASCII) : jws.getSigningInput();
         if (!NKeys.isPublicKey(claims.issuer())
@@ -83,6 +95,10 @@ public final class JwtDecoder {
             throw new InvalidTokenException("claim failed signature verification");
         }
         return claims;
+    }
+
+    private static JsonObject payload(JWSObject jws) throws ParseException {
+        return new JsonObject("payload", JSONObjectUtils.parse(jws.getPayload().toString()));
     }
 
     private static Claims read(JsonObject payload, boolean old) throws InvalidTokenException {

@@ -1,6 +1,7 @@
 package io.penstock.broker.account;
 
 import io.penstock.broker.Identity;
+import io.penstock.broker.Management;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,9 +14,9 @@ import java.util.regex.Pattern;
 public final class ConnectorSubjects {
     public static final String REASON = "the consumer belongs to a connector";
 
-    private static final String PREFIX = "connector-conn_";
-    private static final int ID_LENGTH = 26;
-    private static final String NAME = PREFIX + "[0-9A-Z]{" + ID_LENGTH + "}";
+    private static final String PREFIX = Management.CONNECTOR_PREFIX;
+    private static final int ID_LENGTH = Management.CONNECTOR_ID_LENGTH;
+    private static final String NAME = Management.CONNECTOR_NAME;
     private static final Pattern USER = Pattern.compile(NAME);
     private static final Pattern CONSUMER = Pattern.compile(NAME + "(-reset)?");
     private static final Pattern RESERVED = Pattern.compile(

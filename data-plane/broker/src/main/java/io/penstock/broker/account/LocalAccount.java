@@ -58,6 +58,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile AccountLimits limits = AccountLimits.UNLIMITED;
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
+    private volatile boolean managed;
     private volatile TraceSampling traceSampling;
     private volatile SubjectMappings mappings;
 
@@ -332,6 +333,16 @@ public final class LocalAccount implements RoutingAccount {
     @Override
     public SubjectMappings mappings() {
         return mappings;
+    }
+
+    @Override
+    public boolean isManaged() {
+        return managed;
+    }
+
+    @Override
+    public void setManaged(boolean changed) {
+        managed = changed;
     }
 
     @Override

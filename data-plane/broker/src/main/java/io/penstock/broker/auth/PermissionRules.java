@@ -3,6 +3,8 @@ package io.penstock.broker.auth;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.broker.permission.SystemDenials;
+import io.penstock.claims.AccountClaims;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.SigningKey;
 import io.penstock.protocol.Subjects;
@@ -34,6 +36,12 @@ final class PermissionRules {
         boolean device = DeviceRecord.readsTopics(template.publish().allow())
                 || DeviceRecord.readsTopics(template.subscribe().allow());
         return device ? permissions.forDevice() : permissions;
+    }
+
+    /** Closes {@code $SYS} to a user of a managed account, and opens the callout's subjects to its service. */
+    static Permissions confine(Permissions permissions, String userKey, AccountClaims account) {
+        Permissions closed = SystemDenials.addTo(permissions);
+        return account.authorization().authUsers().contains(userKey) ? closed.forCalloutService() : closed;
     }
 
     static PermissionsConfig of(io.penstock.claims.Permissions claims) {

@@ -19,6 +19,13 @@ final class ScopeTemplate {
     /** Most entries one list may grow to. */
     static final int MAX_EXPANSIONS = 4096;
 
+    /** Most characters written for one tenant-signed user, partial entries included. */
+    static final int MAX_TENANT_CHARS = 1024 * 1024;
+
+    /** What each partial entry counts as beyond its text. */
+    private static final int ENTRY_CHARS = 16;
+
+    private static final Pattern NOT_LITERAL = Pattern.compile("[.*>\\p{javaWhitespace}]");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]*)}}");
 
     /**
@@ -37,8 +44,11 @@ final class ScopeTemplate {
             List<String> accountTags) {}
 
     private final Values values;
+    private final boolean tenantSigned;
+    private long written;
 
-    private ScopeTemplate(Values values) {
+    private ScopeTemplate(Values values, boolean tenantSigned) {
+        this.tenantSigned = tenantSigned;
         this.values = values;
     }
 
@@ -48,7 +58,19 @@ final class ScopeTemplate {
      * @throws RefusedException when a deny entry cannot be filled in, a placeholder is unknown, or a list grows too long
      */
     static PermissionsConfig expand(PermissionsConfig template, Values values) throws RefusedException {
-        ScopeTemplate filler = new ScopeTemplate(values);
+        return expandWith(template, new ScopeTemplate(values, false));
+    }
+
+    /**
+     * Like {@link #expand}, for a user of a tenant-held key. Its name and tags often come from an end user, so each value
+     * must be one literal token: {@code *} or {@code alice.x} would reach into the subjects of {@code alice}.
+     */
+    static PermissionsConfig expandForTenant(PermissionsConfig template, Values values) throws RefusedException {
+        return expandWith(template, new ScopeTemplate(values, true));
+    }
+
+    private static PermissionsConfig expandWith(PermissionsConfig template, ScopeTemplate filler)
+            throws RefusedException {
         List<String> publishAllow = filler.fill(template.publishAllow(), false);
         List<String> publishDeny = filler.fill(template.publishDeny(), true);
         List<String> subscribeAllow = filler.fill(template.subscribeAllow(), false);
@@ -109,6 +131,7 @@ final class ScopeTemplate {
             List<StringBuilder> next = new ArrayList<>(products.size() * replacements.size());
             for (StringBuilder product : products) {
                 for (String replacement : replacements) {
+                    count(product.length() + literal.length() + replacement.length());
                     next.add(new StringBuilder(product).append(literal).append(replacement));
                 }
             }
@@ -119,19 +142,36 @@ final class ScopeTemplate {
             throw new RefusedException("more than " + MAX_EXPANSIONS + " subjects in one list");
         }
         String tail = entry.substring(copied);
+        count(products.size() * tail.length());
         return products.stream().map(product -> product.append(tail).toString()).toList();
+    }
+
+    private void count(int chars) throws RefusedException {
+        written += (long) ENTRY_CHARS + chars;
+        if (tenantSigned && written > MAX_TENANT_CHARS) {
+            throw new RefusedException("user " + values.user() + " has tags that fill its template with more than "
+                    + MAX_TENANT_CHARS + " characters");
+        }
+    }
+
+    private List<String> literal(String call, List<String> given) throws RefusedException {
+        if (tenantSigned && given.stream().anyMatch(NOT_LITERAL.asPredicate())) {
+            throw new RefusedException(
+                    "user " + values.user() + " has a dot, blank or wildcard in its value for {{" + call + "}}");
+        }
+        return given;
     }
 
     private List<String> resolve(String entry, String call) throws RefusedException {
         String lower = call.toLowerCase(Locale.ROOT);
         if (lower.startsWith("tag(") && lower.endsWith(")")) {
-            return tagValues(values.tags(), lower.substring("tag(".length(), lower.length() - 1));
+            return literal(call, tagValues(values.tags(), lower.substring("tag(".length(), lower.length() - 1)));
         }
         if (lower.startsWith("account-tag(") && lower.endsWith(")")) {
             return tagValues(values.accountTags(), lower.substring("account-tag(".length(), lower.length() - 1));
         }
         return switch (lower) {
-            case "name()" -> List.of(values.name());
+            case "name()" -> literal(call, List.of(values.name()));
             case "subject()" -> List.of(values.user());
             case "account-name()" -> List.of(values.accountName());
             case "account-subject()" -> List.of(values.account());

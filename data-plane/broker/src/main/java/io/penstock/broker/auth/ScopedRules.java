@@ -25,7 +25,10 @@ final class ScopedRules implements UserRules {
             PermissionsConfig filled = ScopeTemplate.expand(template, values);
             PermissionsConfig written = PermissionRules.isEmpty(filled) ? defaults : template;
             return new Result.Granted(
-                    PermissionRules.inScope(PermissionRules.compile(filled, defaults), scope),
+                    PermissionRules.confine(
+                            PermissionRules.inScope(PermissionRules.compile(filled, defaults), scope),
+                            user.key(),
+                            account),
                     new Sources(sources(written.publishAllow(), values), sources(written.publishDeny(), values)),
                     new Sources(sources(written.subscribeAllow(), values), sources(written.subscribeDeny(), values)));
         } catch (RefusedException e) {

@@ -7,6 +7,7 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
 import io.penstock.broker.Management;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.auth.tenant.TenantClaims;
 import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -15,6 +16,7 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.ClaimLimit;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +58,11 @@ final class UserVerifier {
         if (!trust.get().trusts(issuer.issuer())) {
             throw new RefusedException("account " + account.key() + " is not signed by a trusted operator");
         }
+        boolean tenantSigned = TenantKeys.isTenantHeld(issuer, claims.issuer());
+        Optional<String> fault = tenantSigned ? TenantClaims.fault(claims, issuer, now) : Optional.empty();
+        if (fault.isPresent()) {
+            throw new RefusedException("user " + claims.subject() + " " + fault.get());
+        }
         io.penstock.claims.UserLimits limits = effectiveLimits(claims, account);
         requireDirect(claims, limits);
         if (account.isExpired(now)) {
@@ -78,7 +85,9 @@ final class UserVerifier {
             }
             NonceSignature.require(claims.subject(), connection.nonce(), request.signature());
         }
-        if (issuer.isRevoked(claims.subject(), claims.registered().issuedAt())) {
+        // A tenant chooses the time of issue, so a later one must not undo the revocation of a key.
+        if (issuer.isRevoked(claims.subject(), claims.registered().issuedAt())
+                || (tenantSigned && issuer.revocations().containsKey(claims.subject()))) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
         }
         String here = region.get();
@@ -171,8 +180,10 @@ final class UserVerifier {
                 issuer.registered().name(),
                 issuer.subject(),
                 issuer.tags());
-        PermissionsConfig filled =
-                ScopeTemplate.expand(PermissionRules.of(scope.template().permissions()), values);
+        PermissionsConfig template = PermissionRules.of(scope.template().permissions());
+        PermissionsConfig filled = TenantKeys.isTenantHeld(issuer, claims.issuer())
+                ? ScopeTemplate.expandForTenant(template, values)
+                : ScopeTemplate.expand(template, values);
         return scope.template().withPermissions(PermissionRules.toClaims(filled));
     }
 
@@ -189,6 +200,10 @@ final class UserVerifier {
         Optional<SigningKey> key = account.claims().signingKey(claims.issuer());
         Permissions permissions =
                 PermissionRules.inScope(listed, key.map(SigningKey::scope).orElse(null));
+        boolean management = isManagement(claims, account.claims());
+        if (account.account().isManaged() && !management) {
+            permissions = PermissionRules.confine(permissions, claims.subject(), account.claims());
+        }
         Instant userEnd = earlier(instant(claims.registered().expiresAt()), windowEnd);
         Instant accountEnd = instant(account.expires());
         boolean accountFirst = accountEnd != null && (userEnd == null || accountEnd.isBefore(userEnd));
@@ -201,8 +216,10 @@ final class UserVerifier {
                 claims.tags(),
                 earlier(userEnd, accountEnd),
                 accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED,
-                isManagement(claims, account.claims()),
-                limits.bearerToken());
+                management,
+                limits.bearerToken(),
+                null,
+                TenantKeys.isTenantHeld(account.claims(), claims.issuer()));
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds(claims, limits));
     }
 
@@ -216,9 +233,10 @@ final class UserVerifier {
 
     static boolean isManagement(UserClaims user, AccountClaims account) {
         return account.signingKey(user.issuer())
-                .map(SigningKey::scope)
-                .filter(scope -> Management.ROLE.equals(scope.role()))
-                .isPresent();
+                        .map(SigningKey::scope)
+                        .filter(scope -> Management.ROLE.equals(scope.role()))
+                        .isPresent()
+                && !TenantKeys.isTenantHeld(account, user.issuer());
     }
 
     private static Instant instant(long unixSeconds) {

@@ -32,6 +32,9 @@ final class ClosedLog {
         long size = ENTRY_BYTES
                 + (long) CERTIFICATE_BYTES * closed.info().peerCertificates().size();
         size += length(said.nkey(), said.jwt(), said.signature(), said.token(), said.user(), said.password());
+        if (closed.identity().grant() != null) {
+            size += 2L * closed.identity().grant().bytes();
+        }
         size += length(said.name(), said.language(), said.version(), said.proxySignature());
         for (SubscriptionSnapshot sub : closed.subscriptions()) {
             size += SUBSCRIPTION_BYTES + length(sub.subject(), sub.queue(), sub.sid());

@@ -45,6 +45,7 @@ public final class ConnectionSubscriptions {
     public String add(String subject, String queue, String sid) {
         LocalAccount account = connection.login.account();
         Permissions permissions = connection.permissions();
+        connection.lane.spend(permissions.work());
         if (isReserved(queue) || !permissions.canSubscribe(subject, queue)) {
             return ErrorText.subscribeDenied(subject, queue);
         }

@@ -122,7 +122,8 @@ public final class Login {
             return;
         }
 
-        if (!connection.memory.bind(bound, identity, request)) {
+        if (!connection.memory.bind(bound, identity, request)
+                || !connection.memory.chargePermissions(identity, accepted.permissions())) {
             turnAway(bound, ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return;
         }
@@ -155,6 +156,10 @@ public final class Login {
 
     void replacePermissions(Permissions changed) {
         if (stage != Stage.CONNECTED) {
+            return;
+        }
+        if (!connection.memory.chargePermissions(identity, changed)) {
+            connection.closeWithReason(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED);
             return;
         }
         permissions = changed;

@@ -10,6 +10,7 @@ import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
+import io.penstock.broker.routing.SystemSubjects;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
@@ -50,6 +51,8 @@ public final class Publisher {
     private boolean guarded;
     private boolean management;
     private boolean mayUseConnectors;
+    private boolean answersCallouts;
+    private int checkWork;
     private long messages;
     private long bytes;
 
@@ -75,6 +78,8 @@ public final class Publisher {
                 bound);
         management = connection.identity().management();
         mayUseConnectors = ConnectorSubjects.areOpenTo(connection.identity());
+        answersCallouts = permissions.answersCallouts();
+        checkWork = permissions.work();
         guarded = !permissions.publishesFreely();
     }
 
@@ -108,6 +113,11 @@ public final class Publisher {
 
     /** Applies the account's mappings to the message, checks it, and reports a refusal. */
     public Verdict admit(Envelope message) {
+        // Logins depend on these answers, so no mapping, permission or restriction applies.
+        if (answersCallouts
+                && SystemSubjects.use(account, message.subjectSlice()) == SystemSubjects.Use.CALLOUT_ANSWER) {
+            return Verdict.ROUTE;
+        }
         SubjectMappings mappings = account.mappings();
         // A tenant's mappings must not redirect the control plane's requests.
         if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message)) && !map(message, mappings)) {
@@ -203,6 +213,7 @@ public final class Publisher {
     }
 
     private boolean isAllowed(Envelope message) {
+        lane.spend(checkWork);
         Slice subject = message.subjectSlice();
         return guard.allows(subject.bytes(), subject.offset(), subject.length(), lane.now());
     }
@@ -227,6 +238,7 @@ public final class Publisher {
                 || reply.startsWith(ACK)
                 || reply.startsWith(FLOW_CONTROL)
                 || reply.startsWith(ROUTED_REPLY)
+                || SystemSubjects.isReserved(account, reply)
                 || isForeignInbox(reply);
     }
 

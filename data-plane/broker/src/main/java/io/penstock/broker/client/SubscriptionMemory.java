@@ -6,6 +6,7 @@ import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.Identity;
 import io.penstock.broker.memory.MemoryHolder;
 import io.penstock.broker.memory.MemoryShare;
+import io.penstock.broker.permission.Permissions;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What one bound connection has charged to its account: itself, its subscriptions and its reply entries. On its loop. */
@@ -21,6 +22,8 @@ public final class SubscriptionMemory implements MemoryHolder {
 
     /** The control plane and the operator must get in when the memory is used up. */
     private boolean exempt;
+
+    private long permissionBytes;
 
     /** Written by the loop. */
     private final AtomicLong charged = new AtomicLong();
@@ -46,6 +49,18 @@ public final class SubscriptionMemory implements MemoryHolder {
                                 + (identity.grant() == null
                                         ? 0
                                         : identity.grant().bytes())));
+    }
+
+    /** Charges the permissions of a tenant-signed user in place of its former ones; a template may multiply its tags. */
+    public boolean chargePermissions(Identity identity, Permissions permissions) {
+        if (!identity.tenantSigned()) {
+            return true;
+        }
+        release(permissionBytes);
+        long bytes = permissions.bytes();
+        boolean granted = tryCharge(bytes);
+        permissionBytes = granted ? bytes : 0;
+        return granted;
     }
 
     private static int length(String text) {
@@ -78,6 +93,7 @@ public final class SubscriptionMemory implements MemoryHolder {
             share.remove(this);
             release(charged.get());
             share = null;
+            permissionBytes = 0;
         }
     }
 

@@ -15,6 +15,7 @@ import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.Router;
+import io.penstock.broker.routing.SystemSubjects;
 import io.penstock.broker.trace.MessageTraces;
 import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
@@ -159,6 +160,7 @@ final class LeafPublisher {
 
     /** Permissions judge the subject as it was sent, since the other side applies them too and knows no mappings. */
     private boolean isPermitted(Envelope message) {
+        link.lane.spend(link.permissions().work());
         Slice subject = message.subjectSlice();
         if ((!guardsAll && subject.at(0) != '$')
                 || guard.allows(subject.bytes(), subject.offset(), subject.length(), link.lane.now())) {
@@ -266,6 +268,7 @@ final class LeafPublisher {
     private boolean isReserved(Envelope message) {
         return ManagementSubjects.isInbox(message.subjectSlice())
                 || ManagementSubjects.isInbox(message.replySlice())
+                || SystemSubjects.isReserved(account, message.replySlice())
                 || ConnectorSubjects.isReserved(message.subjectSlice())
                 || message.subjectSlice().startsWith(RAFT);
     }

@@ -130,7 +130,9 @@ final class LeafSession implements RouteSink {
         }
 
         long bytes = LINK_BYTES + terms.rules().bytes();
-        if (!memory.bind(account, login.identity(), link.request()) || !memory.tryCharge(bytes)) {
+        if (!memory.bind(account, login.identity(), link.request())
+                || !memory.tryCharge(bytes)
+                || !memory.chargePermissions(login.identity(), login.permissions())) {
             link.fail(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return false;
         }
@@ -159,7 +161,9 @@ final class LeafSession implements RouteSink {
             boolean sameCaller = user.grant() != null
                     && other.identity().grant() != null
                     && terms.peer().id().equals(older.peer().id());
-            if (sameCaller || user.user().equals(other.identity().user())) {
+            boolean sameUser = user.user().equals(other.identity().user())
+                    && user.tenantSigned() == other.identity().tenantSigned();
+            if (sameCaller || sameUser) {
                 terms.account().release((LeafConnection) other);
                 other.close(ClosedReason.DUPLICATE_REMOTE_LEAF_NODE, LeafErrors.DUPLICATE);
             }

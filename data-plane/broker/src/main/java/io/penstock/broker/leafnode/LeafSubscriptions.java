@@ -70,6 +70,7 @@ final class LeafSubscriptions {
     }
 
     private boolean isAcceptable(LeafInterest.Key key) {
+        link.lane.spend(link.permissions().work());
         LinkTerms terms = link.terms();
         String pattern = key.pattern();
         int length = pattern.length() + (key.queue() == null ? 0 : key.queue().length());

@@ -8,6 +8,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.broker.permission.SystemDenials;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.mqtt.MqttTopics;
@@ -85,6 +86,9 @@ final class AccessCheck {
     }
 
     private ObjectNode publishTo(String subject, String domain) {
+        if (rules.permissions().answersCallouts() && subject.startsWith(SystemDenials.CALLOUT_INBOX_PREFIX)) {
+            return verdict(Reason.NO_ALLOW_LIST);
+        }
         if (RESERVED.stream().anyMatch(subject::startsWith)) {
             return verdict(Reason.RESERVED);
         }
@@ -123,6 +127,7 @@ final class AccessCheck {
             ObjectNode verdict = allowed(entry, rules.subscribe());
             ArrayNode withheld = verdict.putArray("withheld");
             lists.deny().stream()
+                    .filter(_ -> rules.permissions().denyFilter(pattern, queue) != null)
                     .filter(deny -> only(List.of(), List.of(deny)).denyFilter(pattern, queue) != null)
                     .limit(MAX_WITHHELD)
                     .forEach(deny -> withheld.add(Subjects.toUtf8(deny)));
@@ -143,11 +148,12 @@ final class AccessCheck {
         return denied(denial, rules.subscribe());
     }
 
-    /** A denial without a source closes an allow list whose entries all came out empty. */
+    /** A denial without a source is the broker's own, or closes an allow list whose entries all came out empty. */
     private static ObjectNode denied(Optional<String> denial, UserRules.Sources sources) {
+        boolean reserved = denial.filter(entry -> entry.startsWith("$SYS.")).isPresent();
         return denial.filter(sources.deny()::containsKey)
                 .map(entry -> verdict(Reason.DENY_RULE, entry, sources.deny().get(entry)))
-                .orElseGet(() -> verdict(Reason.NOT_IN_ALLOW_LIST));
+                .orElseGet(() -> verdict(reserved ? Reason.RESERVED : Reason.NOT_IN_ALLOW_LIST));
     }
 
     private static ObjectNode allowed(Optional<String> allowance, UserRules.Sources sources) {

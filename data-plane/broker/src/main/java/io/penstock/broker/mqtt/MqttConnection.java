@@ -210,9 +210,11 @@ public final class MqttConnection extends UserConnection {
         }
     }
 
-    /** An auth callout's users have no lasting key. */
+    /** An auth callout's users have no lasting key, and a tenant can sign a JWT with a device's key. */
     private String userKey() {
-        return identity().issuerKey() == null || identity().grant() != null
+        return identity().issuerKey() == null
+                        || identity().grant() != null
+                        || identity().tenantSigned()
                 ? ""
                 : identity().user();
     }

@@ -14,6 +14,11 @@ record PatternEntry(String subject, String queue) {
                         text.substring(0, space), text.substring(space + 1).strip());
     }
 
+    /** Whether a denial applies to a subscription in this queue group, or to a plain one (null). */
+    boolean concerns(String name) {
+        return queue == null || (name != null && matchesQueue(name));
+    }
+
     boolean matchesQueue(String name) {
         return queue.equals(name) || Subjects.matches(queue, name);
     }

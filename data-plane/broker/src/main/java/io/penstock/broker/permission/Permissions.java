@@ -2,9 +2,9 @@ package io.penstock.broker.permission;
 
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.protocol.Subjects;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * What one user may publish and subscribe to. Immutable, pure and thread-safe.
@@ -20,6 +20,12 @@ public final class Permissions {
     /** No restriction at all. */
     public static final Permissions ALL = new Permissions(SubjectPermission.ALL, SubjectPermission.ALL, null);
 
+    /** Heap bytes of a list entry without its text. */
+    private static final int ENTRY_BYTES = 96;
+
+    /** List entries that take about as long to check as one delivery. */
+    private static final int ENTRIES_PER_WORK_UNIT = 32;
+
     private final SubjectPermission publish;
     private final SubjectPermission subscribe;
     private final ResponsePermission responses;
@@ -27,14 +33,23 @@ public final class Permissions {
     private final List<PatternEntry> subscribeAllow;
     private final List<PatternEntry> subscribeDeny;
     private final boolean device;
+    private final boolean calloutService;
+    private final DenyFilter plainDenials;
+    private final boolean deniesQueues;
+    private final int work;
 
     /** @param responses null when replies get no leave of their own */
     public Permissions(SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses) {
-        this(publish, subscribe, responses, false);
+        this(publish, subscribe, responses, false, false);
     }
 
     private Permissions(
-            SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses, boolean device) {
+            SubjectPermission publish,
+            SubjectPermission subscribe,
+            ResponsePermission responses,
+            boolean device,
+            boolean calloutService) {
+        this.calloutService = calloutService;
         this.device = device;
         this.publish = publish;
         this.subscribe = subscribe;
@@ -44,6 +59,10 @@ public final class Permissions {
         this.subscribeAllow =
                 subscribe.allow().stream().map(PatternEntry::parse).toList();
         this.subscribeDeny = subscribe.deny().stream().map(PatternEntry::parse).toList();
+        this.work = (publish.allow().size() + publish.deny().size() + subscribeAllow.size() + subscribeDeny.size())
+                / ENTRIES_PER_WORK_UNIT;
+        this.plainDenials = new DenyFilter(subject -> withholds(subject, null));
+        this.deniesQueues = subscribeDeny.stream().anyMatch(entry -> entry.queue() != null);
     }
 
     /**
@@ -51,7 +70,35 @@ public final class Permissions {
      * inboxes, only where an allow entry names the first token.
      */
     public Permissions forDevice() {
-        return new Permissions(publish, subscribe, responses, true);
+        return new Permissions(publish, subscribe, responses, true, calloutService);
+    }
+
+    /** The same lists for the callout service of a managed account, which takes and answers requests in spite of them. */
+    public Permissions forCalloutService() {
+        return new Permissions(publish, subscribe, responses, device, true);
+    }
+
+    public boolean answersCallouts() {
+        return calloutService;
+    }
+
+    /** The same with more denials. */
+    public Permissions denying(List<String> toPublish, List<String> toSubscribe) {
+        return new Permissions(
+                publish.denying(toPublish), subscribe.denying(toSubscribe), responses, device, calloutService);
+    }
+
+    /** What one check counts against a connection's turn, in deliveries. */
+    public int work() {
+        return work;
+    }
+
+    /** Heap bytes of the lists. */
+    public long bytes() {
+        return Stream.of(publish.allow(), publish.deny(), subscribe.allow(), subscribe.deny())
+                .flatMap(List::stream)
+                .mapToLong(entry -> (long) ENTRY_BYTES + entry.length())
+                .sum();
     }
 
     public boolean isDevice() {
@@ -83,6 +130,7 @@ public final class Permissions {
 
     public boolean isSameAs(Permissions other) {
         return device == other.device
+                && calloutService == other.calloutService
                 && publish.equals(other.publish)
                 && subscribe.equals(other.subscribe)
                 && Objects.equals(responses, other.responses);
@@ -110,12 +158,16 @@ public final class Permissions {
 
     /** Whether {@code pattern} may be subscribed to, in {@code queue} or plainly (null). */
     public boolean canSubscribe(String pattern, String queue) {
-        return isAllowed(pattern, queue) && !isDenied(pattern, queue);
+        return isOwnCallout(pattern) || (isAllowed(pattern, queue) && !isDenied(pattern, queue));
+    }
+
+    private boolean isOwnCallout(String subject) {
+        return calloutService && subject.equals(SystemDenials.CALLOUT_REQUEST);
     }
 
     /** What must be kept back from an allowed subscription, or null when nothing need be. */
     public DenyFilter denyFilter(String pattern, String queue) {
-        DenyFilter listed = listedDenials(pattern, queue);
+        DenyFilter listed = isOwnCallout(pattern) ? null : listedDenials(pattern, queue);
         if (!device || !startsWithWildcard(pattern)) {
             return listed;
         }
@@ -136,18 +188,27 @@ public final class Permissions {
         return subject.startsWith("_INBOX") || subject.startsWith("_R_.") || subject.startsWith("_GR_.");
     }
 
+    /** Subscriptions share the deny list, so a long one does not make each of them larger. */
     private DenyFilter listedDenials(String pattern, String queue) {
-        if (subscribeDeny.isEmpty()) {
-            return null;
-        }
-        List<String> overlapping = new ArrayList<>();
-        for (PatternEntry entry : subscribeDeny) {
-            boolean concerns = entry.queue() == null || (queue != null && entry.matchesQueue(queue));
-            if (concerns && Subjects.overlap(entry.subject(), pattern)) {
-                overlapping.add(entry.subject());
+        for (int i = 0; i < subscribeDeny.size(); i++) {
+            PatternEntry entry = subscribeDeny.get(i);
+            if (entry.concerns(queue) && Subjects.overlap(entry.subject(), pattern)) {
+                return queue != null && deniesQueues
+                        ? new DenyFilter(subject -> withholds(subject, queue))
+                        : plainDenials;
             }
         }
-        return overlapping.isEmpty() ? null : new DenyFilter(overlapping);
+        return null;
+    }
+
+    private boolean withholds(String subject, String queue) {
+        for (int i = 0; i < subscribeDeny.size(); i++) {
+            PatternEntry entry = subscribeDeny.get(i);
+            if (entry.concerns(queue) && Subjects.matches(entry.subject(), subject)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Denials for messages that show another subject than the one they are routed by; null when there are none. */
@@ -180,8 +241,7 @@ public final class Permissions {
 
     private boolean isDenied(String pattern, String queue) {
         for (PatternEntry entry : subscribeDeny) {
-            boolean concerns = entry.queue() == null || (queue != null && entry.matchesQueue(queue));
-            if (concerns && Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())) {
+            if (entry.concerns(queue) && Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())) {
                 return true;
             }
         }

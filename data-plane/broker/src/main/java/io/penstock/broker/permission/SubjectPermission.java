@@ -2,6 +2,7 @@ package io.penstock.broker.permission;
 
 import io.penstock.protocol.Subjects;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Subjects a user may and may not use. An empty allow list allows everything, deny wins. Entries are patterns; those for
@@ -20,6 +21,11 @@ public record SubjectPermission(List<String> allow, List<String> deny) {
         return new SubjectPermission(
                 allow.stream().map(Subjects::fromUtf8).toList(),
                 deny.stream().map(Subjects::fromUtf8).toList());
+    }
+
+    SubjectPermission denying(List<String> more) {
+        return new SubjectPermission(
+                allow, Stream.concat(deny.stream(), more.stream()).distinct().toList());
     }
 
     public boolean isUnlimited() {

@@ -338,6 +338,7 @@ public final class AccountDirectory {
         LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
         // Before anything can be bound to the account by the new claims, its limits must stand.
         account.setPublicName(claims.registered().name());
+        account.setManaged(!account.isSystem() && ClaimsToAccount.isManaged(claims));
         // First, so that clients hear the reason and not that a limit of zero connections is reached.
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));

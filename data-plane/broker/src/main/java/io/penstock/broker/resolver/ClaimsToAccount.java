@@ -24,6 +24,7 @@ import io.penstock.claims.MessageTrace;
 import io.penstock.claims.NKeys;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.WeightedMapping;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectMappings;
@@ -189,7 +190,11 @@ final class ClaimsToAccount {
         }
         Set<String> keys = new HashSet<>();
         keys.add(claims.subject());
-        claims.signingKeys().stream().map(SigningKey::key).forEach(keys::add);
+        // Only the service grants another account access to an export.
+        claims.signingKeys().stream()
+                .map(SigningKey::key)
+                .filter(key -> !TenantKeys.isTenantHeld(claims, key))
+                .forEach(keys::add);
         return new SharingSpec(exports, imports, keys);
     }
 

@@ -80,7 +80,11 @@ public final class Router {
     }
 
     private int deliverAll(Envelope message, DeliveryPlan plan) {
-        message.setHidden(ManagementSubjects.isHidden(message));
+        SystemSubjects.Use use = SystemSubjects.use(message.account(), message.subjectSlice());
+        if (use != SystemSubjects.Use.ORDINARY && !SystemSubjects.maySend(message, use)) {
+            return 0;
+        }
+        message.setHidden(use.isHidden() || ManagementSubjects.isHidden(message));
         message.hideStreamReply();
         message.choices().clear();
         if (message.trace() != null && !message.isHidden()) {
@@ -200,11 +204,10 @@ public final class Router {
 
     private int deliver(Envelope message, DeliveryPlan.Hop hop) {
         SubscriptionEntry sub = hop.sub();
-        if (message.isHidden() && !ManagementSubjects.mayReceive(sub)) {
+        if (message.isHidden() && !SystemSubjects.mayReceive(message, sub)) {
             return 0;
         }
-        // A stream import may rename a subject, but not to a management inbox.
-        if (hop.subject() != null && ManagementSubjects.isInbox(hop.subject())) {
+        if (sub.isShadow() && isImportedAsReserved(message, hop)) {
             return 0;
         }
         if (message.hidesStreamReply() && isOwnStream(sub)) {
@@ -220,6 +223,14 @@ public final class Router {
         return sub.target() instanceof SubscriptionTarget.Client client
                 ? deliverToClient(message, hop, client)
                 : deliverToHandler(message, hop, (SubscriptionTarget.Handler) sub.target());
+    }
+
+    /** A stream import leads to no management inbox, and only one from the system account to the broker's subjects. */
+    private static boolean isImportedAsReserved(Envelope message, DeliveryPlan.Hop hop) {
+        Slice subject = hop.subject() == null ? message.subjectSlice() : hop.subject();
+        return ManagementSubjects.isInbox(subject)
+                || (SystemSubjects.isReserved(hop.sub().original().account(), subject)
+                        && !message.account().isSystem());
     }
 
     private static boolean isOwnStream(SubscriptionEntry sub) {
@@ -285,7 +296,8 @@ public final class Router {
         return 1;
     }
 
-    private static boolean isShownDenied(ClientEndpoint receiver, SubscriptionEntry sub, Envelope message) {
+    private boolean isShownDenied(ClientEndpoint receiver, SubscriptionEntry sub, Envelope message) {
+        lane.spend(receiver.permissions().work());
         DenyFilter filter = receiver.permissions().shownSubjectFilter(sub.queue());
         return filter != null && filter.denies(message.subject());
     }

@@ -227,7 +227,8 @@ public final class SystemServices {
         return Json.object()
                 .put("name", broker.identity().name())
                 .put("host", broker.options().host())
-                .put("id", broker.identity().id());
+                .put("id", broker.identity().id())
+                .put("confines_tenants", true);
     }
 
     private void accountQuestion(Question question) throws SystemRequestException {

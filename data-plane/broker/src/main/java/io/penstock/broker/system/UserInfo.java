@@ -9,6 +9,7 @@ import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.protocol.Subjects;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 
 /** What a user learns about itself from {@code $SYS.REQ.USER.INFO}. */
 final class UserInfo {
@@ -29,9 +30,7 @@ final class UserInfo {
             info.set("permissions", permissions(permissions));
         }
         if (identity.expires() != null) {
-            info.put(
-                    "expires",
-                    Math.max(0, Duration.between(now, identity.expires()).toNanos()));
+            info.put("expires", Math.max(0, TimeUnit.NANOSECONDS.convert(Duration.between(now, identity.expires()))));
         }
         return info;
     }

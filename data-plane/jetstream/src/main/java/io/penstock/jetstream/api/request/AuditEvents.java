@@ -83,6 +83,9 @@ public final class AuditEvents {
         if (origin != null) {
             sender.put("user", cut(origin.user())).put("name_tag", cut(origin.nameTag()));
             sender.put("host", cut(origin.host())).put("name", cut(origin.name()));
+            if (!cut(origin.issuerKey()).isEmpty()) {
+                sender.put("issuer_key", origin.issuerKey());
+            }
         }
         if (error != null) {
             event.set("error", JetStreamJson.tree(error).put("description", cut(error.description())));
