@@ -180,6 +180,31 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/auth-callout": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the auth callout
+         * @description 404 if the account has none.
+         */
+        get: operations["getAuthCallout"];
+        /**
+         * Set up or replace the auth callout
+         * @description The account must have no other users, devices, edge sites or connectors, and gets none while it has a callout.
+         */
+        put: operations["putAuthCallout"];
+        post?: never;
+        /** Delete the auth callout and void its sentinel */
+        delete: operations["deleteAuthCallout"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/cluster": {
         parameters: {
             query?: never;
@@ -729,6 +754,23 @@ export interface paths {
         };
         /** Issuances of an account */
         get: operations["listAccountIssuances"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/jwt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the account's JWT */
+        get: operations["getAccountJwt"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1454,7 +1496,10 @@ export interface paths {
         /** List revocations in force */
         get: operations["listRevocations"];
         put?: never;
-        /** Revoke JWTs of a user key */
+        /**
+         * Revoke JWTs of a user key
+         * @description Also for JWTs that you signed yourself. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.
+         */
         post: operations["createRevocation"];
         delete?: never;
         options?: never;
@@ -5126,6 +5171,12 @@ export interface components {
             default_permissions?: components["schemas"]["PermissionSet"] | null;
             mappings?: components["schemas"]["SubjectMapping"][] | null;
         };
+        AccountJwt: {
+            /** @description The account's key (A…): the `issuer_account` of the user JWTs that you sign. */
+            public_key: string;
+            /** @description For `nsc import account`. */
+            jwt: string;
+        };
         /** @description A limit of an account that a change of plan raises or lowers. Tiers are added up; -1 is unlimited. */
         AccountLimitChange: {
             account_id: string;
@@ -5732,6 +5783,36 @@ export interface components {
             /** @description The first event that was changed or follows a gap. */
             broken_event_id: string | null;
         };
+        AuthCallout: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            service_user_id: string;
+            /** @description The public curve key (X…) for which requests are encrypted. */
+            xkey: string | null;
+            target_account_ids: string[];
+            /** @description A bearer JWT without permissions, which clients send with their own token or password. It is no secret. */
+            sentinel_jwt: string;
+            /** @description The sentinel as the text of a .creds file. */
+            sentinel_creds: string;
+            sync: components["schemas"]["Sync"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        AuthCalloutPut: {
+            /**
+             * @description The user that your service connects as. It must be the account's only user.
+             * @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            service_user_id: string;
+            /** @description Your service's public curve key (X…). Without it, requests are not encrypted. */
+            xkey?: string | null;
+            /** @description Accounts of this organisation in which the service may place users, besides this one. You need `signing_keys:write` on each. */
+            target_account_ids?: string[];
+        };
         BalancerMove: {
             /** @enum {string} */
             kind: "replica" | "stream" | "leader";
@@ -6056,6 +6137,16 @@ export interface components {
             /** @enum {string} */
             kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
+            /**
+             * @description Whether the JWT came from the service, was signed with your own key, or came from your auth callout.
+             * @enum {string}
+             */
+            login: "credential" | "tenant_key" | "callout";
+            /**
+             * @description The group whose key signed the JWT, if it is known.
+             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            signing_key_group_id: string | null;
             /** @description What the client or leaf server calls itself. */
             name: string | null;
             language: string | null;
@@ -6132,6 +6223,16 @@ export interface components {
             /** @enum {string} */
             kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
+            /**
+             * @description Whether the JWT came from the service, was signed with your own key, or came from your auth callout.
+             * @enum {string}
+             */
+            login: "credential" | "tenant_key" | "callout";
+            /**
+             * @description The group whose key signed the JWT, if it is known.
+             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            signing_key_group_id: string | null;
             name: string | null;
             ip: string;
             node: string;
@@ -10596,6 +10697,13 @@ export interface components {
             template: components["schemas"]["ScopeTemplate"];
             /** @description Current signing key (A…). */
             public_key: string | null;
+            /**
+             * @description Who holds the key's seed and signs user JWTs.
+             * @enum {string}
+             */
+            key_holder: "service" | "tenant";
+            /** @description Whether each user JWT brings its own permissions instead of the template's. */
+            unscoped: boolean;
             /** Format: int64 */
             version: number | null;
             /** Format: int64 */
@@ -10632,6 +10740,10 @@ export interface components {
             name: components["schemas"]["Slug"];
             description?: string;
             template?: components["schemas"]["ScopeTemplate"];
+            /** @description A public account nkey (A…) whose seed stays with you, to sign user JWTs yourself. It cannot be changed. Left out: the service makes and holds the key. */
+            public_key?: string | null;
+            /** @description Only with `public_key` and without a template: each user JWT brings its own permissions. It cannot be changed. Default false. */
+            unscoped?: boolean;
         };
         SigningKeyGroupPage: {
             data: components["schemas"]["SigningKeyGroup"][];
@@ -12587,6 +12699,105 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    getAuthCallout: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuthCallout"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putAuthCallout: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AuthCalloutPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuthCallout"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteAuthCallout: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     getCluster: {
         parameters: {
             query?: never;
@@ -12652,6 +12863,8 @@ export interface operations {
                 "filter[node]"?: string;
                 /** @description Only this kind. */
                 "filter[kind]"?: "client" | "websocket" | "leaf" | "mqtt";
+                /** @description Only those that log in this way. */
+                "filter[login]"?: "credential" | "tenant_key" | "callout";
             };
             header?: never;
             path: {
@@ -12695,6 +12908,8 @@ export interface operations {
                 "filter[subject]"?: string;
                 /** @description Only those that have pulled from `STREAM/CONSUMER`. */
                 "filter[consumer]"?: string;
+                /** @description Only those that log in this way. */
+                "filter[login]"?: "credential" | "tenant_key" | "callout";
             };
             header?: never;
             path: {
@@ -13772,6 +13987,30 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["IssuancePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAccountJwt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AccountJwt"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -54,6 +54,8 @@ public class TestingAccountService implements AccountService {
     private final List<String> revoked = new CopyOnWriteArrayList<>();
     private final List<ClientChange> changes = new CopyOnWriteArrayList<>();
     private final Map<String, DeviceTopics> deviceTopics = new ConcurrentHashMap<>();
+    private final Map<String, CalloutSpec> callouts = new ConcurrentHashMap<>();
+    private final Set<String> outdated = ConcurrentHashMap.newKeySet();
     private volatile boolean down;
 
     /** From now on nothing answers, or everything does again. */
@@ -178,14 +180,61 @@ public class TestingAccountService implements AccountService {
     @Override
     public GroupStatus putGroup(Reason why, String accountId, String groupId, GroupSpec spec) {
         reachable();
+        if (spec.publicKey() != null) {
+            requireCurrentNodes(accountId);
+        }
         groups.put(groupId, spec);
-        return new GroupStatus(groupId, key("A", groupId), 1L, "synced");
+        return new GroupStatus(groupId, spec.publicKey() != null ? spec.publicKey() : key("A", groupId), 1L, "synced");
     }
 
     @Override
     public void deleteGroup(Reason why, String accountId, String groupId) {
         reachable();
         groups.remove(groupId);
+    }
+
+    @Override
+    public Sentinel putCallout(Reason why, String accountId, CalloutSpec spec) {
+        reachable();
+        requireCurrentNodes(accountId);
+        callouts.put(accountId, spec);
+        return sentinel(why, accountId);
+    }
+
+    @Override
+    public Sentinel sentinel(Reason why, String accountId) {
+        reachable();
+        if (!callouts.containsKey(accountId)) {
+            throw ProblemException.of(ErrorCode.DEPENDENCY_FAILED, "no callout");
+        }
+        return new Sentinel("sentinel-of-" + accountId, "creds-of-" + accountId);
+    }
+
+    @Override
+    public void deleteCallout(Reason why, String accountId) {
+        reachable();
+        callouts.remove(accountId);
+    }
+
+    @Override
+    public String accountJwt(Reason why, String accountId) {
+        reachable();
+        return "jwt-of-" + accountId;
+    }
+
+    public CalloutSpec callout(String accountId) {
+        return callouts.get(accountId);
+    }
+
+    /** Refuses the account's tenant-held keys and callout from now on. */
+    public void outdateNodes(String accountId) {
+        outdated.add(accountId);
+    }
+
+    private void requireCurrentNodes(String accountId) {
+        if (outdated.contains(accountId)) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "nodes are outdated");
+        }
     }
 
     @Override

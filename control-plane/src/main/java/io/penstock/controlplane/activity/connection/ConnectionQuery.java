@@ -15,6 +15,7 @@ import java.util.Optional;
 record ConnectionQuery(Map<String, List<String>> parameters) {
     private static final int MAX_TEXT = 256;
     private static final List<String> KINDS = List.of("client", "websocket", "leaf", "mqtt");
+    private static final List<String> LOGINS = List.of(ConnectionViews.ISSUED, "tenant_key", "callout");
     private static final List<String> REFUSALS = List.of("login", "permission", "limit", "message", "slow_consumer");
     private static final List<String> DISCONNECTS = List.of("disconnect", "leaf_disconnect");
     private static final List<String> SORTS = List.of(
@@ -80,6 +81,11 @@ record ConnectionQuery(Map<String, List<String>> parameters) {
                         text("filter[kind]")
                                 .map(kind -> oneOf("filter[kind]", kind, KINDS))
                                 .orElse(null))
+                .put(
+                        "login",
+                        text("filter[login]")
+                                .map(login -> oneOf("filter[login]", login, LOGINS))
+                                .orElse(credential().isPresent() ? ConnectionViews.ISSUED : null))
                 .put("node", text("filter[node]").orElse(null))
                 .put("text", text("filter[text]").orElse(null));
     }

@@ -115,6 +115,12 @@ public class ConnectionResource {
     @Param(
             name = "filter[consumer]",
             doc = @Doc(value = "Only those that have pulled from `STREAM/CONSUMER`.", maxLength = 511))
+    @Param(
+            name = "filter[login]",
+            doc =
+                    @Doc(
+                            value = "Only those that log in this way.",
+                            values = {"credential", "tenant_key", "callout"}))
     @Returns(schema = "ConnectionPage")
     public Merged<ConnectionViews.Connection> list(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.LIST, ConnectionQuery::connections, ConnectionViews::connection);
@@ -154,6 +160,12 @@ public class ConnectionResource {
                     @Doc(
                             value = "Only this kind.",
                             values = {"client", "websocket", "leaf", "mqtt"}))
+    @Param(
+            name = "filter[login]",
+            doc =
+                    @Doc(
+                            value = "Only those that log in this way.",
+                            values = {"credential", "tenant_key", "callout"}))
     @Returns(schema = "ConnectionEventPage")
     public Merged<ConnectionViews.Event> events(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.EVENTS, ConnectionQuery::events, ConnectionViews::event);
@@ -245,6 +257,8 @@ public class ConnectionResource {
     private UserKeys.Owners owners(String account, List<Row> rows) {
         List<String> shown =
                 rows.stream().map(row -> row.text("user_key")).distinct().toList();
-        return access.require(account, (_, _) -> keys.owners(account, shown));
+        List<String> issuers =
+                rows.stream().map(row -> row.text("issuer_key")).distinct().toList();
+        return access.require(account, (_, _) -> keys.owners(account, shown, issuers));
     }
 }

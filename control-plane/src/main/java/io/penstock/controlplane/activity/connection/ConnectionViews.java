@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 
 /** Connections and their events as the API shows them. Pure. */
 public final class ConnectionViews {
+    /** The login of a client whose JWT the service issued. */
+    public static final String ISSUED = "credential";
+
     private static final long NANOS_PER_MICRO = 1_000;
     private static final Pattern REFUSED_SUBJECT =
             Pattern.compile(" for (?:Publish|Subscription|Delivery) to \"((?:[^\"\\\\]|\\\\.)+)\"");
@@ -43,6 +46,15 @@ public final class ConnectionViews {
             String kind,
 
             Credential credential,
+
+            @Doc(
+                    value =
+                            "Whether the JWT came from the service, was signed with your own key, or came from your auth callout.",
+                    values = {"credential", "tenant_key", "callout"})
+            String login,
+
+            @Nullable @Doc(value = "The group whose key signed the JWT, if it is known.", id = "skg")
+            String signingKeyGroupId,
 
             @Nullable @Doc("What the client or leaf server calls itself.")
             String name,
@@ -112,6 +124,16 @@ public final class ConnectionViews {
             String kind,
 
             Credential credential,
+
+            @Doc(
+                    value =
+                            "Whether the JWT came from the service, was signed with your own key, or came from your auth callout.",
+                    values = {"credential", "tenant_key", "callout"})
+            String login,
+
+            @Nullable @Doc(value = "The group whose key signed the JWT, if it is known.", id = "skg")
+            String signingKeyGroupId,
+
             @Nullable String name,
             String ip,
             String node,
@@ -129,6 +151,8 @@ public final class ConnectionViews {
                 row.text("id"),
                 row.text("kind"),
                 credential(row, owners),
+                login(row),
+                groupId(row, owners),
                 present(row, "name"),
                 present(row, "language"),
                 present(row, "version"),
@@ -175,6 +199,8 @@ public final class ConnectionViews {
                 row.text("kind").equals("mqtt") ? topicIn(row.text("reason")) : null,
                 row.text("kind"),
                 credential(row, owners),
+                login(row),
+                groupId(row, owners),
                 present(row, "name"),
                 row.text("ip"),
                 row.from().node(),
@@ -196,13 +222,31 @@ public final class ConnectionViews {
     }
 
     private static Credential credential(NodeQuestions.Row row, UserKeys.Owners owners) {
-        Optional<IssuanceEntity> issued = owners.of(row.text("user_key"), time(row, "connected_at"));
+        Optional<IssuanceEntity> issued = issuance(row, owners);
         return new Credential(
                 issued.map(one -> one.userId).orElse(null),
                 row.text("user_name"),
                 issued.map(one -> one.id).orElse(null),
                 row.text("user_key"),
-                owners.device(row.text("user_key")).isPresent());
+                issued.isPresent() && owners.device(row.text("user_key")).isPresent());
+    }
+
+    /** A JWT that the tenant signed can name any key, so it never counts as an issued one. */
+    public static Optional<IssuanceEntity> issuance(NodeQuestions.Row row, UserKeys.Owners owners) {
+        return login(row).equals(ISSUED)
+                ? owners.of(row.text("user_key"), time(row, "connected_at"))
+                : Optional.empty();
+    }
+
+    /** Nodes of release 0.3.0 leave the field out. */
+    private static String login(NodeQuestions.Row row) {
+        return row.fields().path("login").asText(ISSUED);
+    }
+
+    private static String groupId(NodeQuestions.Row row, UserKeys.Owners owners) {
+        return issuance(row, owners)
+                .map(one -> one.groupId)
+                .orElseGet(() -> owners.groupIds().get(row.text("issuer_key")));
     }
 
     public static Instant time(NodeQuestions.Row row, String field) {

@@ -62,10 +62,13 @@ class SiteLinks {
         String account = sites.getFirst().accountId;
         List<IssuanceEntity> issued = tenancy.runAs(
                 org, _ -> keys.issuedTo(sites.stream().map(site -> site.userId).toList()));
-        UserKeys.Owners owners =
-                new UserKeys.Owners(issued.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)), Map.of());
-        ObjectNode question =
-                JsonNodeFactory.instance.objectNode().put("limit", MAX_ROWS).put("descending", true);
+        UserKeys.Owners owners = new UserKeys.Owners(
+                issued.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)), Map.of(), Map.of());
+        ObjectNode question = JsonNodeFactory.instance
+                .objectNode()
+                .put("limit", MAX_ROWS)
+                .put("descending", true)
+                .put("login", ConnectionViews.ISSUED);
         ArrayNode users = question.putArray("users");
         owners.byKey().keySet().forEach(users::add);
         Instant asked = clock.instant();
@@ -114,7 +117,7 @@ class SiteLinks {
 
     private static Map<String, List<Row>> byUser(List<Row> rows, UserKeys.Owners owners) {
         return rows.stream()
-                .collect(Collectors.groupingBy(row -> owners.of(row.text("user_key"), Instant.MAX)
+                .collect(Collectors.groupingBy(row -> ConnectionViews.issuance(row, owners)
                         .map(one -> one.userId)
                         .orElse("")));
     }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.claims.RateLimits;
 import io.penstock.connectorapi.Lease;
 import io.penstock.connectorapi.SealRequest;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +39,14 @@ public interface AccountService {
     record AccountStatus(
             String accountId, String publicKey, long observedGeneration, String syncState, String lastError) {}
 
-    /** Desired state of a signing-key group. */
-    record GroupSpec(String role, String description, JsonNode template) {}
+    /** Desired state of a signing-key group. The last two are null unless the tenant holds the key. */
+    record GroupSpec(String role, String description, JsonNode template, String publicKey, Boolean unscoped) {}
+
+    /** Desired state of an auth callout; `xkey` may be null. */
+    record CalloutSpec(String serviceUserId, String xkey, List<String> targetAccountIds) {}
+
+    /** The deny-all user that clients send to start a callout. It is no secret. */
+    record Sentinel(String sentinelJwt, String sentinelCreds) {}
 
     /** The group's current key. */
     record GroupStatus(String groupId, String publicKey, Long version, String syncState) {}
@@ -161,6 +169,21 @@ public interface AccountService {
     GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds);
 
     void deleteGroup(Reason why, String accountId, String groupId);
+
+    Sentinel putCallout(Reason why, String accountId, CalloutSpec spec);
+
+    Sentinel sentinel(Reason why, String accountId);
+
+    /** Nothing happens when the account has no callout. */
+    void deleteCallout(Reason why, String accountId);
+
+    /** The account's current JWT. */
+    String accountJwt(Reason why, String accountId);
+
+    /** Whether account-service refused what was sent and stored none of it, as opposed to failing. */
+    static boolean refused(ProblemException problem) {
+        return problem.code() == ErrorCode.VALIDATION_FAILED || problem.code() == ErrorCode.STATE_CONFLICT;
+    }
 
     Issued issue(Reason why, String accountId, String groupId, IssueCommand command);
 

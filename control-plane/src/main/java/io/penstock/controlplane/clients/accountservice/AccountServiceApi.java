@@ -66,6 +66,8 @@ public interface AccountServiceApi {
 
     record Activation(String token) {}
 
+    record Signed(String jwt) {}
+
     record CredentialRequest(int ttlSeconds, String purpose) {}
 
     record LedgerPage(List<LedgerEntry> data, String nextCursor) {}
@@ -206,4 +208,21 @@ public interface AccountServiceApi {
             @PathParam("account") String account,
             @PathParam("connector") String connector,
             Lease lease);
+
+    @PUT
+    @Path("/accounts/{account}/auth-callout")
+    Uni<AccountService.Sentinel> putCallout(
+            @NotBody Reason why, @PathParam("account") String account, AccountService.CalloutSpec spec);
+
+    @GET
+    @Path("/accounts/{account}/auth-callout")
+    Uni<AccountService.Sentinel> sentinel(@NotBody Reason why, @PathParam("account") String account);
+
+    @DELETE
+    @Path("/accounts/{account}/auth-callout")
+    Uni<Void> deleteCallout(@NotBody Reason why, @PathParam("account") String account);
+
+    @GET
+    @Path("/accounts/{account}")
+    Uni<Signed> accountJwt(@NotBody Reason why, @PathParam("account") String account);
 }

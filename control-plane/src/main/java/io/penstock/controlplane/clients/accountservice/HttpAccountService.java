@@ -105,6 +105,26 @@ public class HttpAccountService implements AccountService {
     }
 
     @Override
+    public Sentinel putCallout(Reason why, String accountId, CalloutSpec spec) {
+        return await(why, api.putCallout(why, accountId, spec));
+    }
+
+    @Override
+    public Sentinel sentinel(Reason why, String accountId) {
+        return await(why, api.sentinel(why, accountId));
+    }
+
+    @Override
+    public void deleteCallout(Reason why, String accountId) {
+        await(why, api.deleteCallout(why, accountId));
+    }
+
+    @Override
+    public String accountJwt(Reason why, String accountId) {
+        return await(why, api.accountJwt(why, accountId)).jwt();
+    }
+
+    @Override
     public Issued issue(Reason why, String accountId, String groupId, IssueCommand command) {
         return await(why, api.issue(why, accountId, groupId, command));
     }
@@ -266,9 +286,14 @@ public class HttpAccountService implements AccountService {
                 case "validation_failed" -> ErrorCode.VALIDATION_FAILED;
                 case "version_mismatch" -> ErrorCode.OPERATION_IN_PROGRESS;
                 case "rate_limited" -> ErrorCode.RATE_LIMITED;
+                case "key_in_use",
+                        "nodes_outdated",
+                        "tenant_held_key",
+                        "auth_callout_enabled",
+                        "too_many_revocations" -> ErrorCode.STATE_CONFLICT;
                 default -> ErrorCode.DEPENDENCY_FAILED;
             };
-            String detail = ours == ErrorCode.VALIDATION_FAILED
+            String detail = ours == ErrorCode.VALIDATION_FAILED || ours == ErrorCode.STATE_CONFLICT
                     ? body.path("detail").asText(ours.title())
                     : ours.title() + " (account-service: " + (code.isEmpty() ? status : code) + ").";
             return ProblemException.of(ours, detail);

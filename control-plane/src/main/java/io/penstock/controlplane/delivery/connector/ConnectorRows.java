@@ -9,6 +9,7 @@ import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.plan.Room;
@@ -34,6 +35,7 @@ public class ConnectorRows {
     /** Holds on every plan. */
     static final int MAX_PER_ACCOUNT = 100;
 
+    private final CalloutRows callouts;
     private final Sql sql;
     private final Pool pool;
     private final Audit audit;
@@ -48,7 +50,8 @@ public class ConnectorRows {
     /** A connector and the stream that it uses now. */
     public record OnStream(String stream, Connector connector) {}
 
-    ConnectorRows(Sql sql, Pool pool, Audit audit, Event<Changed> changed) {
+    ConnectorRows(Sql sql, Pool pool, Audit audit, Event<Changed> changed, CalloutRows callouts) {
+        this.callouts = callouts;
         this.sql = sql;
         this.pool = pool;
         this.audit = audit;
@@ -105,6 +108,7 @@ public class ConnectorRows {
     /** Takes the pool's lock, which also orders this change with a suspension or deletion of the account. */
     void requireRoom(Scope scope, String account, String name) {
         Room room = pool.room(scope);
+        callouts.requireOff(account);
         requireFreeName(scope, account, name);
         room.requireOneMore(Limit.CONNECTORS);
         if (pool.connectorsOf(scope, account) >= MAX_PER_ACCOUNT) {

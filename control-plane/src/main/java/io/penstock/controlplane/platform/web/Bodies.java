@@ -18,12 +18,23 @@ import jakarta.inject.Singleton;
 import jakarta.validation.ConstraintViolation;
 import jakarta.validation.Validator;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
 /** Reads request bodies strictly: an unknown field is 400, a value that is not allowed 422. Thread-safe. */
 @Singleton
 public class Bodies {
+    private static final ClassValue<List<String>> KEY_FIELDS = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return Arrays.stream(type.getDeclaredFields())
+                    .map(field -> snake(field.getName()))
+                    .filter(KeyFields::isKeyField)
+                    .toList();
+        }
+    };
+
     private final ObjectMapper json;
     private final Validator validator;
 
@@ -56,8 +67,15 @@ public class Bodies {
         if (value == null) {
             throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body must be a JSON object.");
         }
+        refuseSeeds(text, type);
         validate(value);
         return value;
+    }
+
+    private void refuseSeeds(byte[] body, Class<?> type) {
+        for (String field : KEY_FIELDS.get(type)) {
+            KeyFields.refuseSeed(field, object(body).path(field).asText());
+        }
     }
 
     /** For a deserializer whose refusal has a reason that the caller should read. */

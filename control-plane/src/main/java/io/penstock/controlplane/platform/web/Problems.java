@@ -56,7 +56,7 @@ public class Problems {
                 code.status(),
                 code.code(),
                 problem.getMessage(),
-                path,
+                KeyFields.withoutSeed(path),
                 requestId,
                 code.retryable(),
                 problem.params(),
@@ -140,10 +140,10 @@ public class Problems {
     static ProblemException explained(Throwable cause, String requestId, String path) {
         Optional<ProblemException> outage = Outages.of(cause);
         if (outage.isPresent()) {
-            LOG.warnf("%s: %s: %s", requestId, path, cause.toString());
+            LOG.warnf("%s: %s: %s", requestId, KeyFields.withoutSeed(path), cause.toString());
             return outage.get();
         }
-        LOG.errorf(cause, "%s: %s", requestId, path);
+        LOG.errorf(cause, "%s: %s", requestId, KeyFields.withoutSeed(path));
         return ProblemException.of(
                 ErrorCode.INTERNAL, "The request id helps us to find what happened. Nothing of yours is at fault.");
     }

@@ -30,6 +30,9 @@ class DefaultPermissions {
         for (GroupEntity group : groups.list("accountId = ?1 order by name", accountId)) {
             if (factory.template(group).hasPermissions()) {
                 warnings.add("The group " + group.name + " has permissions of its own; its users are not affected.");
+            } else if (group.tenantHeld) {
+                warnings.add("Users that you signed with the key of the group " + group.name + " are affected too"
+                        + (group.unscoped ? ", unless their JWTs have permissions." : "."));
             } else {
                 reached += users.count("groupId = ?1 and deletedAt is null", group.id);
             }

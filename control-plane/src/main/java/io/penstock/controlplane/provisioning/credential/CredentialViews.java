@@ -53,6 +53,15 @@ public class CredentialViews {
             String description,
             ScopeTemplate template,
             @Nullable @Doc("Current signing key (A…).") String publicKey,
+
+            @Doc(
+                    value = "Who holds the key's seed and signs user JWTs.",
+                    values = {"service", "tenant"})
+            String keyHolder,
+
+            @Doc("Whether each user JWT brings its own permissions instead of the template's.")
+            boolean unscoped,
+
             @Nullable Long version,
             long userCount,
             SyncView sync,
@@ -146,6 +155,8 @@ public class CredentialViews {
                 row.description,
                 accounts.template(row),
                 row.publicKey,
+                row.tenantHeld ? "tenant" : "service",
+                row.unscoped,
                 row.keyVersion,
                 userCount,
                 new SyncView(

@@ -72,7 +72,7 @@ class DeviceGroups {
         }
         List<GroupEntity> all = groups.list("accountId = ?1 order by id", accountId);
         GroupEntity group = all.stream()
-                .filter(one -> DeviceTopics.grantsOnlyTags(factory.template(one)))
+                .filter(one -> !one.tenantHeld && DeviceTopics.grantsOnlyTags(factory.template(one)))
                 .findFirst()
                 .orElse(null);
         if (group == null) {

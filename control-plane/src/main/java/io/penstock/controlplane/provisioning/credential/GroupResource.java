@@ -30,6 +30,7 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -60,6 +61,7 @@ public class GroupResource {
     private static final Duration DEFAULT_OVERLAP = Duration.ofDays(3);
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(365);
 
+    private final TenantGroups tenantGroups;
     private final RequestInfo request;
     private final Caller caller;
     private final AccountRepository accounts;
@@ -89,7 +91,9 @@ public class GroupResource {
             Locator locator,
             Commands commands,
             Paging paging,
-            Clock clock) {
+            Clock clock,
+            TenantGroups tenantGroups) {
+        this.tenantGroups = tenantGroups;
         this.request = request;
         this.caller = caller;
         this.accounts = accounts;
@@ -121,7 +125,16 @@ public class GroupResource {
             @Size(max = 500, message = "at most 500 characters")
             String description,
 
-            ScopeTemplate template) {}
+            ScopeTemplate template,
+
+            @Nullable
+            @Doc(
+                    "A public account nkey (A…) whose seed stays with you, to sign user JWTs yourself. It cannot be changed. Left out: the service makes and holds the key.")
+            String publicKey,
+
+            @Doc(
+                    "Only with `public_key` and without a template: each user JWT brings its own permissions. It cannot be changed. Default false.")
+            Boolean unscoped) {}
 
     /** What may be changed. A template replaces the whole template. */
     @Schema(input = true)
@@ -172,6 +185,13 @@ public class GroupResource {
             @PathParam("account") String account, Body<SigningKeyGroupCreate> body) {
         SigningKeyGroupCreate form = body.read();
         check.validate(form.template());
+        if (form.publicKey() != null) {
+            return tenantGroups.create(account, form).once(body).created("/v1/signing-key-groups/");
+        }
+        if (Boolean.TRUE.equals(form.unscoped())) {
+            throw ProblemException.invalid(
+                    "unscoped", "public_key", "only a group with your own public_key can be unscoped");
+        }
         return commands.inTransaction(account, scope -> {
                     accounts.get(scope, account);
                     return Outcome.of(views.group(factory.createGroup(
@@ -212,6 +232,7 @@ public class GroupResource {
             Scope scope, String id, String ifMatch, SigningKeyGroupPatch patch) {
         GroupEntity row = groups.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
+        TenantGroups.checkTemplate(row.unscoped, patch.template());
         CredentialViews.SigningKeyGroup before = views.group(row);
         row.name = patch.name() == null ? row.name : patch.name();
         row.description = patch.description() == null ? row.description : patch.description();
@@ -233,9 +254,10 @@ public class GroupResource {
                         "signing_key_group.updated",
                         "/v1/signing-key-groups/" + id,
                         Map.of("name", row.name, "template_changed", patch.template() != null));
-        boolean disconnects = !before.template().equals(outcome.after().template()) && before.userCount() > 0;
+        boolean disconnects =
+                !before.template().equals(outcome.after().template()) && (row.tenantHeld || before.userCount() > 0);
         return disconnects
-                ? outcome.affecting(Map.of("users", before.userCount()))
+                ? outcome.affecting(row.tenantHeld ? Map.of() : Map.of("users", before.userCount()))
                         .warning("Clients of the group's users are disconnected and come back under the new template.")
                 : outcome;
     }
@@ -252,6 +274,11 @@ public class GroupResource {
                 ? DEFAULT_OVERLAP
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 8760h");
         CredentialViews.SigningKeyGroup before = find(id);
+        if ("tenant".equals(before.keyHolder())) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "You hold this group's key, so the service cannot rotate it. Add a group with a new key, then delete this one.");
+        }
         return commands.of(() -> {
                     accountService.rotateGroup(
                             caller.reason("signing_key_group.rotate"), before.accountId(), id, overlap.toSeconds());
@@ -293,11 +320,17 @@ public class GroupResource {
                                 .audited(
                                         "signing_key_group.deleted",
                                         "/v1/signing-key-groups/" + id,
-                                        Map.of("name", group.name));
+                                        group.auditDetails());
                     });
                 })
-                .plan(() ->
-                        commands.rolledBack(id, scope -> Outcome.deleted(views.group(removable(scope, id, ifMatch)))))
+                .plan(() -> commands.rolledBack(id, scope -> {
+                    var outcome = Outcome.deleted(views.group(removable(scope, id, ifMatch)));
+                    return group.tenantHeld
+                            ? outcome.warning(
+                                    "Every user that this key signed is disconnected, and an auth callout service can no longer sign with it.",
+                                    "The key cannot be added to this account again.")
+                            : outcome;
+                }))
                 .noContent();
     }
 

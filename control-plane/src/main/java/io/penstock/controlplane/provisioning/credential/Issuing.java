@@ -14,6 +14,7 @@ import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.support.problem.ErrorCode;
@@ -37,6 +38,7 @@ public class Issuing {
     static final Duration SHORTEST = Duration.ofMinutes(1);
     static final Duration LONGEST = Duration.ofDays(365);
 
+    private final CalloutRows callouts;
     private final Tenancy tenancy;
     private final UserRepository users;
     private final GroupRepository groups;
@@ -64,7 +66,9 @@ public class Issuing {
             Audit audit,
             RequestInfo request,
             Ids ids,
-            Clock clock) {
+            Clock clock,
+            CalloutRows callouts) {
+        this.callouts = callouts;
         this.tenancy = tenancy;
         this.users = users;
         this.groups = groups;
@@ -133,6 +137,10 @@ public class Issuing {
     private Plan plan(Scope scope, String userId, Options options) {
         scope.require(Permission.CREDENTIALS_WRITE);
         UserEntity user = users.get(scope, userId);
+        if (callouts.isServiceUser(user.accountId, userId)) {
+            // This credential receives the tokens and passwords of everyone who logs in.
+            scope.require(Permission.SIGNING_KEYS_WRITE);
+        }
         if (user.disabled) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The user is disabled. Set disabled to false first.");
         }

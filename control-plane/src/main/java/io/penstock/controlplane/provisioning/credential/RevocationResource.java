@@ -116,7 +116,13 @@ public class RevocationResource {
     @POST
     @Requires(Permission.CREDENTIALS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createRevocation", summary = "Revoke JWTs of a user key", dryRun = true, parameters = "IdemKey")
+    @Endpoint(
+            id = "createRevocation",
+            summary = "Revoke JWTs of a user key",
+            description =
+                    "Also for JWTs that you signed yourself. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(
             status = 201,
             headers = {"ETag", "Location"})

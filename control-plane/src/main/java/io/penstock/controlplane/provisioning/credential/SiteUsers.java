@@ -69,7 +69,7 @@ public class SiteUsers {
     private GroupEntity sharedGroup(Scope scope, String accountId) {
         List<GroupEntity> all = groups.list("accountId = ?1 order by id", accountId);
         return all.stream()
-                .filter(group -> group.name.matches(GROUP + "(-\\d+)?") && admitsOnlyLeaves(group))
+                .filter(group -> !group.tenantHeld && group.name.matches(GROUP + "(-\\d+)?") && admitsOnlyLeaves(group))
                 .findFirst()
                 .orElseGet(() -> accounts.createGroup(
                         scope,
@@ -83,7 +83,7 @@ public class SiteUsers {
     /** A copy of the default group grants nothing that the caller could not issue already. */
     private ScopeTemplate template(Scope scope, List<GroupEntity> all) {
         Optional<ScopeTemplate> usual = all.stream()
-                .filter(group -> group.name.equals(Accounts.DEFAULT_GROUP))
+                .filter(group -> !group.tenantHeld && group.name.equals(Accounts.DEFAULT_GROUP))
                 .map(group -> accounts.template(group).withDefaults())
                 .filter(one ->
                         one.connectionTypes().isEmpty() || one.connectionTypes().containsAll(LEAF_TYPES))

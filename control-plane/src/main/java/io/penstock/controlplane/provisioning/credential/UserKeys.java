@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.tenants.group.GroupRepository;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -17,20 +18,28 @@ public class UserKeys {
     /** The keys of one user that are looked for in the broker: the valid ones first, then the newest. */
     static final int MAX_KEYS = 5_000;
 
+    private final GroupRepository signingGroups;
     private final UserRepository users;
     private final IssuanceRepository issuances;
     private final DeviceGroups deviceGroups;
     private final Clock clock;
 
-    UserKeys(UserRepository users, IssuanceRepository issuances, DeviceGroups deviceGroups, Clock clock) {
+    UserKeys(
+            UserRepository users,
+            IssuanceRepository issuances,
+            DeviceGroups deviceGroups,
+            Clock clock,
+            GroupRepository signingGroups) {
+        this.signingGroups = signingGroups;
         this.users = users;
         this.issuances = issuances;
         this.deviceGroups = deviceGroups;
         this.clock = clock;
     }
 
-    /** The issuances of some keys, and by id those of their users that are MQTT devices. */
-    public record Owners(Map<String, List<IssuanceEntity>> byKey, Map<String, UserEntity> devices) {
+    /** The issuances of some keys, by id those of their users that are MQTT devices, and the ids of groups by signing key. */
+    public record Owners(
+            Map<String, List<IssuanceEntity>> byKey, Map<String, UserEntity> devices, Map<String, String> groupIds) {
 
         public Optional<UserEntity> device(String key) {
             return of(key, Instant.MAX).map(one -> devices.get(one.userId));
@@ -51,6 +60,10 @@ public class UserKeys {
     public record Login(UserEntity user, String key, String name, List<String> tags, Instant expiresAt) {}
 
     public Owners owners(String accountId, Collection<String> keys) {
+        return owners(accountId, keys, List.of());
+    }
+
+    public Owners owners(String accountId, Collection<String> keys, Collection<String> issuers) {
         List<IssuanceEntity> found =
                 keys.isEmpty() ? List.of() : issuances.list("accountId = ?1 and userPublicKey in ?2", accountId, keys);
         List<String> groups = found.isEmpty() ? List.of() : deviceGroups.ids(accountId);
@@ -62,7 +75,11 @@ public class UserKeys {
                         groups);
         return new Owners(
                 found.stream().collect(Collectors.groupingBy(one -> one.userPublicKey)),
-                devices.stream().collect(Collectors.toMap(one -> one.id, one -> one)));
+                devices.stream().collect(Collectors.toMap(one -> one.id, one -> one)),
+                issuers.isEmpty()
+                        ? Map.of()
+                        : signingGroups.list("accountId = ?1 and publicKey in ?2", accountId, issuers).stream()
+                                .collect(Collectors.toMap(one -> one.publicKey, one -> one.id, (first, _) -> first)));
     }
 
     /** The keys of a user or of one issuance of the account; none for an unknown id. */

@@ -10,6 +10,7 @@ import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.account.RateLimitsPatch;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
@@ -26,6 +27,7 @@ import java.util.Objects;
 /** Users of an account. Runs in its caller's transaction, except where it says otherwise. */
 @ApplicationScoped
 public class Users {
+    private final CalloutRows callouts;
     private final AccountRepository accounts;
     private final UserRepository users;
     private final GroupRepository groups;
@@ -49,7 +51,9 @@ public class Users {
             Locator locator,
             Audit audit,
             Ids ids,
-            Clock clock) {
+            Clock clock,
+            CalloutRows callouts) {
+        this.callouts = callouts;
         this.accounts = accounts;
         this.users = users;
         this.groups = groups;
@@ -73,6 +77,7 @@ public class Users {
 
     UserEntity create(Scope scope, String accountId, Settings settings, boolean edgeSite) {
         accounts.get(scope, accountId);
+        callouts.requireOff(accountId);
         GroupEntity group = groups.ofAccount(scope, accountId, settings.groupId());
         Issuing.ttl(settings.jwtTtl());
         UserEntity user = new UserEntity();
@@ -146,7 +151,10 @@ public class Users {
         return disables
                 ? outcome.affecting(
                                 Map.of("credentials", (long) issuances.open(id).size()))
-                        .warning("Connections of the user are closed. They work again when it is enabled.")
+                        .warning(
+                                callouts.isServiceUser(row.accountId, id)
+                                        ? "The auth callout service is disconnected, so its logins are refused until the user is enabled."
+                                        : "Connections of the user are closed. They work again when it is enabled.")
                 : outcome;
     }
 
@@ -171,6 +179,7 @@ public class Users {
     Outcome<CredentialViews.User> delete(Scope scope, String id, String ifMatch) {
         UserEntity row = users.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
+        callouts.requireUnused(row.accountId, id);
         if (row.edgeSite) {
             throw ProblemException.of(
                     ErrorCode.HAS_DEPENDENTS, "An edge site logs in as this user. Delete the site instead.");
@@ -196,6 +205,7 @@ public class Users {
     /** After everything issued was revoked. The row stays for the ledger, without a group. */
     void bury(Scope scope, String id, int revoked) {
         UserEntity row = users.get(scope, id);
+        callouts.requireUnused(row.accountId, id);
         row.state = "revoked";
         row.deletedAt = clock.instant();
         row.updatedAt = row.deletedAt;

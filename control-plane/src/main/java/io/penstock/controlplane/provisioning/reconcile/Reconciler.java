@@ -18,6 +18,7 @@ import io.penstock.controlplane.tenants.account.AccountRegions;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.controlplane.tenants.account.Accounts;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.account.SubjectMapping;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import io.penstock.controlplane.tenants.group.GroupEntity;
@@ -27,6 +28,7 @@ import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.penstock.support.job.Backoff;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
@@ -46,6 +48,7 @@ public class Reconciler {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
+    private final CalloutRows callouts;
     private final Tenancy tenancy;
     private final SyncQueue queue;
     private final AccountRepository accounts;
@@ -79,7 +82,9 @@ public class Reconciler {
             ObjectMapper json,
             RegionHealth regionHealth,
             Ids ids,
-            Clock clock) {
+            Clock clock,
+            CalloutRows callouts) {
+        this.callouts = callouts;
         this.tenancy = tenancy;
         this.queue = queue;
         this.accounts = accounts;
@@ -98,7 +103,8 @@ public class Reconciler {
         this.clock = clock;
     }
 
-    private record Desired(AccountEntity account, List<GroupEntity> groups, AccountService.AccountSpec spec) {}
+    private record Desired(
+            AccountEntity account, List<GroupEntity> groups, AccountService.AccountSpec spec, boolean hasCalloutRow) {}
 
     /** One account now, for callers that want to wait for it. Returns whether the broker has everything. */
     public boolean now(String orgId, String accountId) {
@@ -113,6 +119,44 @@ public class Reconciler {
                 finish(task.get(), settled);
             }
         }
+    }
+
+    /** Sends one group now, and throws if account-service refuses it. */
+    public void sendGroup(Reason why, GroupEntity group) {
+        push(why, group, views.defaultPermissions(known(why, group.orgId, group.accountId)));
+    }
+
+    /**
+     * Sends the account's callout, or its deletion, and throws if account-service refuses it. These calls carry no generation, so the
+     * row is read again after each: a slow sender then repairs whatever newer state it has overwritten.
+     */
+    public void sendCallout(Reason why, String orgId, String accountId) {
+        CalloutRows.Row sent = null;
+        while (true) {
+            CalloutRows.Row row =
+                    tenancy.runAs(orgId, _ -> callouts.stored(accountId).orElse(null));
+            if (row == null || row.equals(sent)) {
+                return;
+            }
+            known(why, orgId, accountId);
+            if (row.enabled()) {
+                row.spec().targetAccountIds().forEach(target -> known(why, orgId, target));
+                accountService.putCallout(why, accountId, row.spec());
+            } else {
+                accountService.deleteCallout(why, accountId);
+            }
+            sent = row;
+        }
+    }
+
+    /** Returns the account, after sending it if account-service may not have it yet. */
+    private AccountEntity known(Reason why, String orgId, String accountId) {
+        AccountEntity account = tenancy.runAs(orgId, scope -> accounts.any(scope, accountId));
+        if (account.publicKey == null) {
+            accountService.putAccount(
+                    why, accountId, tenancy.runAs(orgId, scope -> spec(accounts.any(scope, accountId))), true);
+        }
+        return account;
     }
 
     private void finish(SyncQueue.Task task, boolean settled) {
@@ -148,7 +192,10 @@ public class Reconciler {
         Desired desired = tenancy.runAs(orgId, scope -> {
             AccountEntity account = accounts.any(scope, accountId);
             return new Desired(
-                    account, groups.list("orgId = ?1 and accountId = ?2 order by id", orgId, accountId), spec(account));
+                    account,
+                    groups.list("orgId = ?1 and accountId = ?2 order by id", orgId, accountId),
+                    spec(account),
+                    callouts.stored(accountId).isPresent());
         });
         Reason why = new Reason("system:reconciler", "account.reconcile", ids.next("req"));
         AccountEntity account = desired.account();
@@ -157,9 +204,12 @@ public class Reconciler {
         }
         AccountStatus status = accountService.putAccount(
                 why, accountId, desired.spec(), !desired.groups().isEmpty());
-        List<GroupStatus> groupStates = desired.groups().stream()
-                .map(group -> push(why, group, views.defaultPermissions(account)))
+        List<Optional<GroupStatus>> groupStates = desired.groups().stream()
+                .map(group -> pushOrMarkFailed(why, group, views.defaultPermissions(account)))
                 .toList();
+        if (desired.hasCalloutRow()) {
+            sendCallout(why, orgId, accountId);
+        }
         AccountStatus after = accountService.getAccount(why, accountId);
         // Before the account shows as synced, it must be known which regions are still behind.
         regionHealth.refreshIfAnyIsDown();
@@ -194,17 +244,42 @@ public class Reconciler {
                 "active".equals(account.state) ? "active" : "suspended");
     }
 
+    /** Empty for a tenant's key that is refused, which must not hold up the account's other groups. */
+    private Optional<GroupStatus> pushOrMarkFailed(Reason why, GroupEntity group, PermissionSet defaults) {
+        try {
+            return Optional.of(push(why, group, defaults));
+        } catch (ProblemException problem) {
+            if (!group.tenantHeld || !AccountService.refused(problem)) {
+                throw problem;
+            }
+            tenancy.runAs(
+                    group.orgId,
+                    _ -> groups.update(
+                            "syncState = 'failed', syncError = ?1 where id = ?2", problem.getMessage(), group.id));
+            return Optional.empty();
+        }
+    }
+
     private GroupStatus push(Reason why, GroupEntity group, PermissionSet defaults) {
         JsonNode template = scopes.forBroker(factory.template(group).orPermissions(defaults));
         return accountService.putGroup(
-                why, group.accountId, group.id, new AccountService.GroupSpec(group.name, group.description, template));
+                why,
+                group.accountId,
+                group.id,
+                new AccountService.GroupSpec(
+                        group.name,
+                        group.description,
+                        template,
+                        group.tenantHeld ? group.publicKey : null,
+                        group.tenantHeld ? group.unscoped : null));
     }
 
     /**
      * Notes what was observed, for the generation that was sent: a change that came meanwhile keeps its `syncing`. Statements and
      * not entities, so that observing does not count as a change of the object and its ETag stays.
      */
-    private boolean observe(String orgId, Desired desired, List<GroupStatus> groupStates, AccountStatus status) {
+    private boolean observe(
+            String orgId, Desired desired, List<Optional<GroupStatus>> groupStates, AccountStatus status) {
         boolean synced = "synced".equals(status.syncState());
         return tenancy.runAs(orgId, scope -> {
             String id = desired.account().id;
@@ -221,7 +296,11 @@ public class Reconciler {
                     generation);
             boolean settled = synced && accounts.count("id = ?1 and desiredGeneration = ?2", id, generation) == 1;
             for (int i = 0; i < groupStates.size(); i++) {
-                settled &= observe(desired.groups().get(i), groupStates.get(i), synced);
+                GroupEntity group = desired.groups().get(i);
+                settled &= groupStates
+                        .get(i)
+                        .map(state -> observe(group, state, synced))
+                        .orElse(true);
             }
             return settled;
         });
@@ -229,7 +308,11 @@ public class Reconciler {
 
     private boolean observe(GroupEntity wanted, GroupStatus status, boolean synced) {
         long generation = wanted.desiredGeneration;
-        groups.update("publicKey = ?1, keyVersion = ?2 where id = ?3", status.publicKey(), status.version(), wanted.id);
+        groups.update(
+                "publicKey = ?1, keyVersion = ?2, syncError = null where id = ?3",
+                status.publicKey(),
+                status.version(),
+                wanted.id);
         if (synced) {
             groups.update("observedGeneration = ?1 where id = ?2 and observedGeneration < ?1", generation, wanted.id);
         }

@@ -93,8 +93,28 @@ public class Accounts {
 
     public GroupEntity createGroup(
             Scope scope, String accountId, String id, String name, String description, ScopeTemplate template) {
+        return createGroup(scope, accountId, id, name, description, template, null);
+    }
+
+    /** A signing key whose seed stays with the tenant. */
+    public record TenantKey(String publicKey, boolean unscoped) {}
+
+    /** With a null {@code key}, account-service makes one. */
+    public GroupEntity createGroup(
+            Scope scope,
+            String accountId,
+            String id,
+            String name,
+            String description,
+            ScopeTemplate template,
+            TenantKey key) {
         Instant now = clock.instant();
         GroupEntity group = new GroupEntity();
+        if (key != null) {
+            group.tenantHeld = true;
+            group.publicKey = key.publicKey();
+            group.unscoped = key.unscoped();
+        }
         group.id = id;
         group.orgId = scope.orgId();
         group.accountId = accountId;
@@ -109,7 +129,7 @@ public class Accounts {
         locator.add(id, scope.orgId(), accountId);
         groups.persistAndFlush(group);
         queue.enqueue(scope.orgId(), accountId);
-        audit.success(scope, "signing_key_group.created", "/v1/signing-key-groups/" + id, Map.of("name", name));
+        audit.success(scope, "signing_key_group.created", "/v1/signing-key-groups/" + id, group.auditDetails());
         return group;
     }
 

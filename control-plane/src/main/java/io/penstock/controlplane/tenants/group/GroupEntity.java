@@ -6,6 +6,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.time.Instant;
+import java.util.Map;
 
 /** A signing-key group: a template of rights and, in account-service, the keys that sign under it. */
 @Entity
@@ -19,6 +20,14 @@ public class GroupEntity extends TenantEntity {
 
     /** JSON of {@link ScopeTemplate}. */
     public String template;
+
+    /** Whether the tenant holds the seed of {@link #publicKey} and signs user JWTs itself. */
+    @Column(updatable = false)
+    public boolean tenantHeld;
+
+    /** Whether each user JWT brings its own permissions instead of the template's. */
+    @Column(updatable = false)
+    public boolean unscoped;
 
     public String publicKey;
     public Long keyVersion;
@@ -35,4 +44,10 @@ public class GroupEntity extends TenantEntity {
     public Instant createdAt;
 
     public Instant updatedAt;
+
+    public Map<String, Object> auditDetails() {
+        return tenantHeld
+                ? Map.of("name", name, "key_holder", "tenant", "public_key", publicKey, "unscoped", unscoped)
+                : Map.of("name", name);
+    }
 }
