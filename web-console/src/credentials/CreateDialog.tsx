@@ -4,7 +4,7 @@ import { type ApiError, asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { CredentialResult, SigningKeyGroup, User } from '../api/types';
 import type { FormUnit } from '../lib/duration';
-import { looksLikeSeed, userKeyProblem } from './nkey';
+import { looksLikeSeed, userKeyProblem } from '../lib/nkey';
 import { userNameProblem } from '../lib/names';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';

@@ -5,7 +5,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import type { Issuance, Revocation } from '../api/types';
 import { exactTime, fromNow } from '../lib/format';
-import { looksLikeSeed, userKeyProblem } from './nkey';
+import { looksLikeSeed, userKeyProblem } from '../lib/nkey';
 import { currentClock, usePrefs } from '../lib/prefs';
 import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
