@@ -7,7 +7,7 @@ import { bucketRoutes } from './routes/buckets';
 import { connectorRoutes } from './routes/connectors';
 import { schemaRoutes } from './routes/schemas';
 import { consumerRoutes } from './routes/consumers';
-import { credentials } from './routes/credentials';
+import { authCallout, credentials } from './routes/credentials';
 import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
 import { historyRoutes } from './routes/history';
@@ -160,6 +160,7 @@ const routeTree = root.addChildren([
     getStarted,
     connect,
     credentials,
+    authCallout,
     streams.addChildren([
       streamList,
       snapshotList,

@@ -1,3 +1,4 @@
+import type { AuthCallout } from '../src/api/callout';
 import type { Account, ApiToken, Export, Import, Invitation, KvBucket, Member, ObjectBucket, ObjectItem, Revocation, RoleAssignment, ServiceAccount, Share } from '../src/api/types';
 import { idOf, IDS, iso, newId } from './ids';
 import { NO_RATES } from '../src/lib/rate-limits';
@@ -19,6 +20,7 @@ export interface AccessState {
   shares: Share[];
   imports: Import[];
   revocations: Revocation[];
+  callout?: AuthCallout;
   kv: Map<string, TestingKv>;
   objects: Map<string, { bucket: ObjectBucket; items: ObjectItem[] }>;
   /** What the settings change of the account. */

@@ -137,6 +137,7 @@ function checkRequest({ method, headers }: Request, path: string, call: Call): v
   if (headers.get('x-csrf-token') !== CSRF) throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is wrong.');
   if (/\/(credentials|tokens)$/.test(path) && !headers.has('idempotency-key'))
     throw new Refusal(400, 'idempotency_key_required', 'Send Idempotency-Key.');
+  if (method === 'PUT' && path.endsWith('/auth-callout') && !call.state.access.callout) return;
   // A KV entry has its precondition in the body.
   if (method === 'POST' || call.params.key) return;
   const current = ROUTES.get(`GET ${path}`)?.(call) as { etag?: string } | undefined;

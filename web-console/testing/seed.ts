@@ -109,6 +109,8 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
         name: 'default',
         description: 'Everything in the account',
         template: {},
+        key_holder: 'service',
+        unscoped: false,
         public_key: 'ADQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6Y5E',
         version: 1,
         user_count: 0,

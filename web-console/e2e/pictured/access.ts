@@ -1,4 +1,5 @@
 import { IDS } from '../../testing/ids';
+import { addGroup, setCallout } from '../../testing/responses/credentials';
 import { A, opens, ORG, type Shot, whileReading } from './shot';
 import { threeStreamsTooFew } from '../../testing/stated';
 
@@ -11,6 +12,14 @@ export const ACCESS: readonly Shot[] = [
   { name: 'credentials-empty', path: `${A}/credentials`, state: 'fresh' },
   { name: 'credentials-groups', path: `${A}/credentials?tab=groups` },
   { name: 'group-create', path: `${A}/credentials?tab=groups`, act: opens('Create group') },
+  { name: 'group-own-key', path: `${A}/credentials?tab=groups`, act: async (page) => {
+    await opens('Create group')(page);
+    await page.getByRole('radio', { name: 'My own key' }).click();
+  } },
+  { name: 'group-sign-user', path: `${A}/credentials?tab=groups`, before: ({ state }) => addGroup(state), act: opens('Sign a user of browsers') },
+  { name: 'auth-callout', path: `${A}/auth-callout`, before: ({ state }) => [addGroup(state), setCallout(state)] },
+  { name: 'auth-callout-off', path: `${A}/auth-callout`, state: 'fresh' },
+  { name: 'auth-callout-edit', path: `${A}/auth-callout`, before: ({ state }) => setCallout(state), act: opens('Edit') },
   { name: 'projects', path: `/orgs/${IDS.org}/projects` },
   { name: 'credentials-issuances', path: `${A}/credentials?tab=issuances` },
   { name: 'credential-create', path: `${A}/credentials?create=true`, act: async (page) => {

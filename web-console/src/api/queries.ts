@@ -100,6 +100,7 @@ export function useOnboarding(account: string, awaited: boolean) {
 }
 
 export function useGroups(account: string) {
+  const live = useLiveInterval();
   return useQuery({
     queryKey: ['groups', account],
     queryFn: async () =>
@@ -109,6 +110,7 @@ export function useGroups(account: string) {
         }),
       ).data,
     staleTime: 30_000,
+    refetchInterval: ({ state }) => (state.data?.some(({ sync }) => sync.state !== 'synced') ? live : false),
   });
 }
 

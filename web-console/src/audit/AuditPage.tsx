@@ -18,7 +18,7 @@ const ACTIONS: Record<string, readonly string[]> = {
   Streams: ['stream.created', 'stream.updated', 'stream.purged', 'stream.deleted', 'stream.restored', 'stream.promoted', 'schedule.created', 'schedule.cancelled', 'snapshot.created', 'snapshot.restored', 'snapshot.downloaded', 'snapshot.deleted', 'snapshot_schedule.created', 'snapshot_schedule.updated', 'snapshot_schedule.deleted'],
   Consumers: ['consumer.created', 'consumer.updated', 'consumer.paused', 'consumer.resumed', 'consumer.reset', 'consumer.deleted', 'dead_letters.redriven', 'dead_letters.discarded'],
   Buckets: ['kv_bucket.created', 'kv_bucket.updated', 'kv_bucket.deleted', 'object_bucket.created', 'object_bucket.deleted'],
-  Credentials: ['credential.issued', 'user.revoked', 'revocation.created', 'signing_key_group.updated'],
+  Credentials: ['credential.issued', 'user.revoked', 'revocation.created', 'signing_key_group.created', 'signing_key_group.updated', 'signing_key_group.deleted', 'auth_callout.created', 'auth_callout.updated', 'auth_callout.deleted'],
   People: ['member.updated', 'member.removed', 'invitation.created', 'role.given'],
   'Sign-in': ['sso.updated', 'sso.removed', 'sign_in_policy.updated'],
   Tokens: ['service_account.created', 'token.created', 'token.rotated', 'token.revoked'],

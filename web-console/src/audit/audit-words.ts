@@ -63,6 +63,8 @@ export function auditWords(event: Event): AuditWords {
   if (kind === 'sso') return { what: 'Single sign-on provider', name: '', did };
   if (kind === 'sign_in_policy') return { what: 'Sign-in requirements', name: '', did };
   if (kind === 'mqtt_dead_letters') return { what, name: '', did };
+  if (kind === 'auth_callout')
+    return { what, name: '', did: did.replace('created', 'turned on').replace('deleted', 'turned off') };
   if (kind === 'role') {
     const holder = personName(event, text(details.principal_id) ?? last);
     return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };

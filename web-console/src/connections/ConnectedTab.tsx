@@ -12,7 +12,7 @@ import { MoreRows } from '../ui/MoreRows';
 import { Empty } from '../ui/states';
 import { UserName } from './DeviceLink';
 import { AddressField, MissingNodes, useAddress, UserField } from './parts';
-import { clientName, KINDS, roundTrip, software } from './words';
+import { clientName, KINDS, LOGINS, roundTrip, software } from './words';
 
 const NEWEST = '-connected_at';
 
@@ -52,7 +52,12 @@ const COLUMNS: Column<Connection>[] = [
     header: 'User',
     cellClassName: 'break',
     sortFirst: 'asc',
-    cell: (row) => <UserName credential={row.credential} />,
+    cell: (row) => (
+      <span className="two-lines">
+        <UserName credential={row.credential} login={row.login} />
+        {row.login === 'credential' ? null : <span className="tiny ink3">{LOGINS[row.login]}</span>}
+      </span>
+    ),
   },
   { id: 'ip', header: 'Address', className: 'from-desk', cellClassName: 'mono', cell: (row) => row.ip },
   { id: 'node', header: 'Node', className: 'from-wide', cellClassName: 'mono', cell: (row) => row.node },
@@ -64,11 +69,12 @@ const COLUMNS: Column<Connection>[] = [
   figure('pending_bytes', 'Pending bytes', 'from-wide', (row) => bytes(row.pending_bytes)),
 ];
 
-function filtersOf({ q, user, kind, subject, consumer }: ConnectionsSearch): ConnectionQuery {
+function filtersOf({ q, user, kind, login, subject, consumer }: ConnectionsSearch): ConnectionQuery {
   return {
     ...(q ? { 'filter[text]': q } : {}),
     ...(user ? { 'filter[user]': user } : {}),
     ...(kind && kind in KINDS ? { 'filter[kind]': kind as Connection['kind'] } : {}),
+    ...(login && login in LOGINS ? { 'filter[login]': login as Connection['login'] } : {}),
     ...(subject && !subjectProblem(subject) ? { 'filter[subject]': subject } : {}),
     ...(consumer ? { 'filter[consumer]': consumer } : {}),
   };
@@ -144,6 +150,15 @@ function Filters() {
         options={[
           { value: '', label: 'All kinds' },
           ...Object.entries(KINDS).map(([value, label]) => ({ value, label })),
+        ]}
+      />
+      <SelectField
+        label="Login"
+        value={search.login ?? ''}
+        onChange={(login) => change({ login })}
+        options={[
+          { value: '', label: 'All logins' },
+          ...Object.entries(LOGINS).map(([value, label]) => ({ value, label })),
         ]}
       />
       {search.consumer ? (

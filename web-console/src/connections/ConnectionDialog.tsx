@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { type Connection, type ConnectionDetail, useConnection, useKick, useRevokeIssuance } from './api';
 import { asApiError } from '../api/error';
+import { useGroups } from '../api/queries';
 import { useDenied } from '../frame/permissions';
 import { bytes, count, plural } from '../lib/format';
 import { Ago } from '../ui/Ago';
@@ -18,7 +19,8 @@ import { SubjectChip } from '../ui/SubjectChip';
 import { ConnectedWith } from './ConnectedWith';
 import { UserName } from './DeviceLink';
 import { useAddress } from './parts';
-import { clientName, KINDS, roundTrip, software } from './words';
+import { RevokeKeyDialog } from './RevokeKeyDialog';
+import { clientName, KINDS, LOGINS, roundTrip, software } from './words';
 
 type Subscription = ConnectionDetail['subscriptions'][number] & { id: string };
 
@@ -42,12 +44,18 @@ export function ConnectionDialog({ id }: { id: string }) {
   const connection = detail.data?.connection;
   const ended = detail.error !== null && asApiError(detail.error).status === 404;
   const user = connection?.credential.user_id;
+  const signedByTenant = connection !== undefined && connection.login !== 'credential';
   const close = () => change({ connection: undefined });
-  const showEvents = () => show({ tab: 'events', ...(user ? { user } : {}) });
+  const showEvents = () =>
+    show({ tab: 'events', ...(user ? { user } : signedByTenant ? { q: connection.credential.user_name } : {}) });
   const kicked = () => {
     noteDone('Connection closed. The client can connect again while its credential is valid.');
     close();
   };
+  if (revoking && signedByTenant)
+    return (
+      <RevokeKeyDialog account={account} connection={revoking} onClose={() => setRevoking(null)} onDone={showEvents} />
+    );
   if (revoking) return <RevokeDialog connection={revoking} onClose={() => setRevoking(null)} onDone={showEvents} />;
   const foot = connection && (
     <>
@@ -59,10 +67,13 @@ export function ConnectionDialog({ id }: { id: string }) {
       </Button>
       <Button
         look="danger"
-        blocked={denied ?? (connection.credential.issuance_id ? null : 'This credential was not issued here.')}
+        blocked={
+          denied ??
+          (signedByTenant || connection.credential.issuance_id ? null : 'This credential was not issued here.')
+        }
         onClick={() => setRevoking(connection)}
       >
-        Revoke credential
+        {signedByTenant ? 'Revoke key' : 'Revoke credential'}
       </Button>
       <span className="to-end">
         <Button look="ghost" onClick={showEvents}>
@@ -92,10 +103,28 @@ export function ConnectionDialog({ id }: { id: string }) {
   );
 }
 
+function GroupLink({ account, id }: { account: string; id: string }) {
+  const group = useGroups(account).data?.find((one) => one.id === id);
+  return group ? (
+    <>
+      , group{' '}
+      <Link className="mono" to="/accounts/$account/credentials" params={{ account }} search={{ tab: 'groups' }}>
+        {group.name}
+      </Link>
+    </>
+  ) : null;
+}
+
 function Detail({ account, detail }: { account: string; detail: ConnectionDetail }) {
   const { connection: it, subscriptions, consumers } = detail;
   const facts: Record<string, React.ReactNode> = {
-    User: <UserName credential={it.credential} />,
+    User: <UserName credential={it.credential} login={it.login} />,
+    Login: (
+      <>
+        {LOGINS[it.login]}
+        {it.signing_key_group_id ? <GroupLink account={account} id={it.signing_key_group_id} /> : null}
+      </>
+    ),
     'Public key': <ShortKey text={it.credential.public_key} what="public key" />,
     Client: `${software(it)}, ${KINDS[it.kind]}`,
     Address: `${it.ip}, port ${it.port}, ${it.tls_version ? `TLS ${it.tls_version}` : 'without TLS'}`,

@@ -21,9 +21,11 @@ export function DeviceLink({
 }
 
 /** The name of a connection's user, linked if that is a device. */
-export function UserName({ credential }: Pick<Connection, 'credential'>) {
+export function UserName({ credential, login }: Pick<Connection, 'credential' | 'login'>) {
   const { is_device: isDevice, user_id: id, user_name: name } = credential;
   const { account } = useParams({ from: '/accounts/$account' });
+  // A name that the tenant signed may imitate a connector's.
+  if (login !== 'credential') return <span className="mono">{name || 'unnamed'}</span>;
   return isDevice && id ? (
     <DeviceLink id={id}>{name}</DeviceLink>
   ) : (

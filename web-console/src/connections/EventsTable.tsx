@@ -7,7 +7,7 @@ import { type Column, DataTable } from '../ui/DataTable';
 import { StateMark } from '../ui/StateMark';
 import './connections.css';
 import { UserName } from './DeviceLink';
-import { clientName, EVENT_TYPES, reasonText, refusedSubject } from './words';
+import { clientName, EVENT_TYPES, LOGINS, reasonText, refusedSubject } from './words';
 
 function Reason({ account, event }: { account: string; event: ConnectionEvent }) {
   const { state, word } = EVENT_TYPES[event.type];
@@ -58,9 +58,12 @@ export function EventsTable({ account, events, caption, brief }: Props) {
         cell: (row) => (
           <span className="two-lines">
             <span className="cut">
-              <UserName credential={row.credential} />
+              <UserName credential={row.credential} login={row.login} />
             </span>
-            <span className="tiny ink3 cut">{clientName(row)}</span>
+            <span className="tiny ink3 cut">
+              {clientName(row)}
+              {row.login === 'credential' ? '' : `, ${LOGINS[row.login].toLowerCase()}`}
+            </span>
           </span>
         ),
       },

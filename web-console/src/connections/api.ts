@@ -92,6 +92,14 @@ export function useRevokeIssuance() {
   });
 }
 
+export function useRevokeKey(account: string) {
+  return useWrite({
+    changes: [...CHANGES, 'revocations'],
+    send: (public_key: string, header) =>
+      api.POST('/v1/accounts/{account}/revocations', { params: { path: { account }, header }, body: { public_key } }),
+  });
+}
+
 /** Asks nothing while the question is null. */
 export function useAccessCheck(user: string, query: AccessQuery | null) {
   return useQuery({

@@ -9,6 +9,12 @@ export const KINDS: Record<Connection['kind'], string> = {
   mqtt: 'MQTT',
 };
 
+export const LOGINS: Record<Connection['login'], string> = {
+  credential: 'Issued credential',
+  tenant_key: 'Your own key',
+  callout: 'Auth callout',
+};
+
 export const EVENT_TYPES: Record<ConnectionEvent['type'], Finding> = {
   login: { state: 'fault', word: 'Login refused' },
   permission: { state: 'fault', word: 'Not permitted' },

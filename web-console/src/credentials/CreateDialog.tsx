@@ -4,7 +4,7 @@ import { type ApiError, asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { CredentialResult, SigningKeyGroup, User } from '../api/types';
 import type { FormUnit } from '../lib/duration';
-import { looksLikeSeed, userKeyProblem } from '../lib/nkey';
+import { publicKeyProblem } from '../lib/nkey';
 import { userNameProblem } from '../lib/names';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';
@@ -15,6 +15,7 @@ import { lifeDuration, lifeProblem } from '../lib/scopes';
 import { DurationField } from '../ui/TypedFields';
 import { NO_RATES, type RateForm, rateProblem, ratesPatch, toRateForm } from '../lib/rate-limits';
 import { CheckField } from '../ui/FormFields';
+import { PublicKeyField } from '../ui/PublicKeyField';
 import { RateFields } from '../ui/RateLimitsDialog';
 
 /** What the caller gets once, and keeps in memory only while its dialog is open. */
@@ -54,14 +55,13 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
   const [unit, setUnit] = useState<FormUnit>('days');
   const [rates, setRates] = useState<RateForm | null>(null);
   const [touched, setTouched] = useState({ name: false, key: false });
-  const [seedRefused, setSeedRefused] = useState(false);
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   // Kept only when the answer got lost: pressing again then cannot issue two credentials.
   const [unanswered, setUnanswered] = useState<{ content: string; key: string } | null>(null);
 
   const wrongName = forUser ? null : nameProblem(name, takenNames);
-  const wrongKey = kind === 'own' ? userKeyProblem(publicKey) : null;
+  const wrongKey = kind === 'own' ? publicKeyProblem(publicKey, 'user') : null;
   const wrongTtl = lifeProblem(ttl, unit, 365);
   const wrong = wrongName ?? wrongKey ?? wrongTtl ?? (rates && rateProblem(rates));
 
@@ -69,7 +69,6 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
     setName('');
     setPublicKey('');
     setTouched({ name: false, key: false });
-    setSeedRefused(false);
     setFailure(null);
     setKind('generated');
     setRates(null);
@@ -197,31 +196,14 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
         />
         {kind === 'own' ? (
           <>
-            <Field
+            <PublicKeyField
+              kind="user"
               label="Public user nkey"
-              error={seedRefused ? 'That was a seed, so it was not taken. Paste the public key, which starts with U.' : touched.key ? wrongKey : null}
-              good={publicKey && !wrongKey ? 'A public user key' : null}
-            >
-              {(id, described) => (
-                <span className={touched.key && wrongKey ? 'input mono wrong' : 'input mono'}>
-                  <input
-                    id={id}
-                    value={publicKey}
-                    placeholder="U…"
-                    autoComplete="off"
-                    spellCheck={false}
-                    aria-describedby={described}
-                    onChange={(event) => {
-                      // A seed does not stay in the field, nor anywhere else.
-                      const seed = looksLikeSeed(event.target.value) && event.target.value.trim().length > 20;
-                      setSeedRefused(seed);
-                      setPublicKey(seed ? '' : event.target.value);
-                    }}
-                    onBlur={() => setTouched((before) => ({ ...before, key: publicKey !== '' }))}
-                  />
-                </span>
-              )}
-            </Field>
+              value={publicKey}
+              onChange={setPublicKey}
+              onBlur={() => setTouched((before) => ({ ...before, key: publicKey !== '' }))}
+              error={touched.key ? wrongKey : null}
+            />
             <div>
               <div className="label" style={{ marginBottom: 4 }}>
                 Make a key pair; the public key is printed, the seed goes to the file

@@ -94,7 +94,7 @@ export function CredentialsPage() {
             <ErrorPanel what="Users could not be read" error={asApiError(users.error)} safe="Clients with a valid credential are not affected." onRetry={() => void users.refetch()} />
           ) : list.length === 0 ? (
             <Empty title="No user yet">
-              <p className="ink2">A client signs in as a user with a credential of its own. Without one, nothing connects to this account.</p>
+              <p className="ink2">A client signs in as a user with a credential of its own. Users that you sign yourself are listed only under Connections.</p>
               {create}
             </Empty>
           ) : (
@@ -123,7 +123,7 @@ export function CredentialsPage() {
         opened={creating || search.create === true || forUser !== null}
         onClose={closeCreate}
         account={account}
-        groups={groups.data ?? []}
+        groups={groups.data?.filter((group) => group.key_holder !== 'tenant') ?? []}
         forUser={forUser}
         takenNames={list.map((user) => user.name)}
         onIssued={setIssued}

@@ -4,8 +4,9 @@ import type { SigningKeyGroup } from '../api/types';
 import { useDryRun } from '../api/use-dry-run';
 import { useWrite } from '../api/use-write';
 import { plural } from '../lib/format';
+import { publicKeyProblem } from '../lib/nkey';
 import { followsDefaults } from '../lib/permissions';
-import { type Preset, presetProblem, templateSubjectProblem, tidyPreset } from './presets';
+import { presetProblem, templateSubjectProblem, tidyPreset } from './presets';
 import { slugProblem } from '../lib/slug';
 import { noteDone } from '../ui/done-notes';
 import { ErrorLine } from '../ui/ErrorPanel';
@@ -14,6 +15,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { More, PlainField } from '../ui/FormFields';
 import { SubjectList } from '../ui/SubjectChip';
 import { SubjectInput } from '../streams/SubjectInput';
+import { GroupKeyFields, type OwnKey } from './GroupKeyFields';
 import { PresetFields } from './PresetFields';
 
 type Template = SigningKeyGroup['template'];
@@ -53,6 +55,67 @@ function CompiledSubjects({ account, template }: { account: string; template: Te
   );
 }
 
+function readDraft(draft: Template) {
+  const presets = draft.presets ?? [];
+  const lists = LISTS.map(([side, list]) => draft[side]?.[list] ?? []);
+  const listProblems = lists.map((subjects) => subjects.map(templateSubjectProblem).find(Boolean));
+  const problem = [...presets.map(presetProblem), ...listProblems].find(Boolean) ?? null;
+  return { template: { ...draft, presets: presets.map(tidyPreset) }, presets, lists, listProblems, problem };
+}
+
+function TemplateFields({
+  account,
+  draft,
+  onChange,
+}: {
+  account: string;
+  draft: Template;
+  onChange: (draft: Template) => void;
+}) {
+  const { template, presets, lists, listProblems, problem } = readDraft(draft);
+  return (
+    <>
+      <PresetFields account={account} presets={presets} onChange={(next) => onChange({ ...draft, presets: next })} />
+      <More title="Custom allow and deny rules" open={lists.some((subjects) => subjects.length > 0)}>
+        <div className="stack">
+          {LISTS.map(([side, list, label], at) => (
+            <Field key={label} label={label} optional error={listProblems[at]}>
+              {(id, described) => (
+                <SubjectInput
+                  id={id}
+                  describedBy={described}
+                  subjects={lists[at] ?? []}
+                  wrong={Boolean(listProblems[at])}
+                  onChange={(subjects) => onChange({ ...draft, [side]: { ...draft[side], [list]: subjects } })}
+                />
+              )}
+            </Field>
+          ))}
+        </div>
+      </More>
+      {presets.length === 0 ? (
+        <p className="small" role="status">
+          {followsDefaults(template)
+            ? 'Without a preset or subject, users have the account’s default permissions, or may do everything if it has none.'
+            : 'Without a preset, an empty “May publish” or “May subscribe” allows everything that is not denied.'}
+        </p>
+      ) : problem ? null : (
+        <More title="The subjects that this allows" open={false}>
+          <CompiledSubjects account={account} template={template} />
+        </More>
+      )}
+    </>
+  );
+}
+
+function leadOf(group: SigningKeyGroup | null): string {
+  if (group?.unscoped) return 'This key is unscoped: each JWT sets its own permissions.';
+  if (!group || (group.key_holder !== 'tenant' && !group.user_count))
+    return 'A signing-key group decides what its users may do.';
+  const users = group.user_count ? plural(group.user_count, 'user') : 'users';
+  return `New rights reach its ${users} within seconds: their clients are disconnected and come back with them.`;
+}
+
 interface Props {
   account: string;
   /** Null creates one. */
@@ -63,19 +126,16 @@ interface Props {
 export function GroupDialog({ account, group, onClose }: Props): React.ReactElement {
   const [name, setName] = useState(group?.name ?? '');
   const [description, setDescription] = useState(group?.description ?? '');
-  const [presets, setPresets] = useState<readonly Preset[]>(
-    group ? (group.template.presets ?? []) : [{ kind: 'publish' }],
-  );
+  const [ownKey, setOwnKey] = useState<OwnKey | null>(null);
   // It also carries the fields that this form does not show, since a template is replaced whole.
-  const [rest, setRest] = useState<Template>(group?.template ?? {});
-  const template = { ...rest, presets: presets.map(tidyPreset) };
-  const lists = LISTS.map(([side, list]) => rest[side]?.[list] ?? []);
-  const listProblems = lists.map((subjects) => subjects.map(templateSubjectProblem).find(Boolean));
-  const problem = [...presets.map(presetProblem), ...listProblems].find(Boolean) ?? null;
+  const [draft, setDraft] = useState<Template>(group?.template ?? { presets: [{ kind: 'publish' }] });
+  const { template, problem } = readDraft(draft);
+  const unscoped = (group ?? ownKey)?.unscoped ?? false;
+  const keyProblem = ownKey && publicKeyProblem(ownKey.public_key, 'account');
 
   const save = useWrite({
     changes: ['groups', 'users'],
-    send: (form: { name: string; description: string; template: Template }, header) =>
+    send: (form: { name: string; description: string; template?: Template } & Partial<OwnKey>, header) =>
       group
         ? api.PATCH('/v1/signing-key-groups/{group}', {
             params: { path: { group: group.id }, header: { 'If-Match': group.etag } },
@@ -94,15 +154,13 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
       opened
       onClose={onClose}
       title={group ? `Edit group ${group.name}` : 'Create group'}
-      lead={
-        group?.user_count
-          ? `New rights reach its ${plural(group.user_count, 'user')} within seconds: their clients are disconnected and come back with them.`
-          : 'Users of a signing-key group may do what its presets say, and nothing else.'
-      }
+      lead={leadOf(group)}
       act={group ? 'Save group' : 'Create group'}
-      blocked={slugProblem(name) ?? problem}
+      blocked={slugProblem(name) ?? keyProblem ?? (unscoped ? null : problem)}
       call={save.call}
-      onSubmit={() => save.mutate({ name, description, template }, { onSuccess: done })}
+      onSubmit={() =>
+        save.mutate({ name, description, ...ownKey, ...(unscoped ? {} : { template }) }, { onSuccess: done })
+      }
     >
       <PlainField
         label="Name"
@@ -114,35 +172,8 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
         error={name ? slugProblem(name) : null}
       />
       <PlainField label="Description" optional value={description} onChange={setDescription} />
-      <PresetFields account={account} presets={presets} onChange={setPresets} />
-      <More title="Custom allow and deny rules" open={lists.some((subjects) => subjects.length > 0)}>
-        <div className="stack">
-          {LISTS.map(([side, list, label], at) => (
-            <Field key={label} label={label} optional error={listProblems[at]}>
-              {(id, described) => (
-                <SubjectInput
-                  id={id}
-                  describedBy={described}
-                  subjects={lists[at] ?? []}
-                  wrong={Boolean(listProblems[at])}
-                  onChange={(subjects) => setRest({ ...rest, [side]: { ...rest[side], [list]: subjects } })}
-                />
-              )}
-            </Field>
-          ))}
-        </div>
-      </More>
-      {presets.length === 0 ? (
-        <p className="small" role="status">
-          {followsDefaults(template)
-            ? 'Without a preset or subject, users have the account’s default permissions, or may do everything if it has none.'
-            : 'Without a preset, an empty “May publish” or “May subscribe” allows everything that is not denied.'}
-        </p>
-      ) : problem ? null : (
-        <More title="The subjects that this allows" open={false}>
-          <CompiledSubjects account={account} template={template} />
-        </More>
-      )}
+      {group ? null : <GroupKeyFields value={ownKey} onChange={setOwnKey} />}
+      {unscoped ? null : <TemplateFields account={account} draft={draft} onChange={setDraft} />}
     </FormDialog>
   );
 }

@@ -13,9 +13,10 @@ import { type Column, DataTable } from '../ui/DataTable';
 import { noteDone } from '../ui/done-notes';
 import { Listing } from '../ui/Listing';
 import { ShortKey } from '../ui/ShortKey';
-import { StateMark } from '../ui/StateMark';
+import { SyncMark } from '../ui/SyncMark';
 import { CopyTerraform } from '../ui/Terraform';
 import { GroupDialog } from './GroupDialog';
+import { SignUserDialog } from './SignUserDialog';
 import { SubjectRights } from './SubjectRights';
 
 const FACTS: readonly Column<SigningKeyGroup>[] = [
@@ -25,6 +26,9 @@ const FACTS: readonly Column<SigningKeyGroup>[] = [
     cell: (group) => (
       <div className="two-lines">
         <span className="resource">{group.name}</span>
+        {group.key_holder === 'tenant' ? (
+          <span className="tiny ink2">Your own key, {group.unscoped ? 'unscoped' : 'scoped'}</span>
+        ) : null}
         {group.description ? <span className="tiny ink3">{group.description}</span> : null}
         {group.template.presets?.length ? (
           <span className="tiny ink2 break">May {group.template.presets.map(presetWords).join('; ')}</span>
@@ -44,7 +48,12 @@ const FACTS: readonly Column<SigningKeyGroup>[] = [
     className: 'from-desk',
     cell: (group) => <SubjectRights group={group} side="subscribe" />,
   },
-  { id: 'users', header: 'Users', className: 'num from-desk', cell: (group) => group.user_count },
+  {
+    id: 'users',
+    header: 'Users',
+    className: 'num from-desk',
+    cell: (group) => (group.key_holder === 'tenant' ? '–' : group.user_count),
+  },
   {
     id: 'key',
     header: 'Signing key',
@@ -56,11 +65,7 @@ const FACTS: readonly Column<SigningKeyGroup>[] = [
   {
     id: 'sync',
     header: 'Broker',
-    cell: ({ sync: { state } }) => (
-      <StateMark state={state === 'synced' ? 'steady' : state === 'failed' ? 'fault' : 'work'}>
-        {state === 'synced' ? 'in effect' : state === 'failed' ? 'not applied' : 'being applied'}
-      </StateMark>
-    ),
+    cell: ({ sync }) => <SyncMark sync={sync} />,
   },
 ];
 
@@ -69,6 +74,7 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
   const denied = useDenied('signing_keys:write');
   const [editing, setEditing] = useState<SigningKeyGroup | 'new' | null>(null);
   const [deleting, setDeleting] = useState<SigningKeyGroup | null>(null);
+  const [signing, setSigning] = useState<SigningKeyGroup | null>(null);
   const remove = useWrite({
     changes: ['groups'],
     send: (group: SigningKeyGroup) =>
@@ -83,6 +89,11 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
     className: 'num',
     cell: (group) => (
       <span className="line row-actions">
+        {group.key_holder === 'tenant' ? (
+          <Button size="compact" aria-label={`Sign a user of ${group.name}`} onClick={() => setSigning(group)}>
+            Sign a user
+          </Button>
+        ) : null}
         <Button size="compact" aria-label={`Edit ${group.name}`} blocked={denied} onClick={() => setEditing(group)}>
           Edit
         </Button>
@@ -125,14 +136,19 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
       {editing ? (
         <GroupDialog account={account} group={editing === 'new' ? null : editing} onClose={() => setEditing(null)} />
       ) : null}
+      {signing ? <SignUserDialog group={signing} onClose={() => setSigning(null)} /> : null}
       {deleting ? (
         <DangerDialog
           opened
           onClose={() => setDeleting(null)}
           act="Delete group"
           name={deleting.name}
-          impact={[{ what: 'Users', figure: deleting.user_count }]}
-          consequence="Its signing key is destroyed. This has no undo."
+          impact={deleting.key_holder === 'tenant' ? [] : [{ what: 'Users', figure: deleting.user_count }]}
+          consequence={
+            deleting.key_holder === 'tenant'
+              ? 'Every user that you signed with this key is disconnected and refused from now on. An auth callout can no longer sign with it, and it cannot be added again.'
+              : 'Its signing key is destroyed. This has no undo.'
+          }
           onConfirm={async () => {
             await remove.mutateAsync(deleting);
             noteDone(`Group ${deleting.name} deleted.`);

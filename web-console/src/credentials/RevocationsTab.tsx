@@ -5,7 +5,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import type { Issuance, Revocation } from '../api/types';
 import { exactTime, fromNow } from '../lib/format';
-import { looksLikeSeed, userKeyProblem } from '../lib/nkey';
+import { publicKeyProblem } from '../lib/nkey';
 import { currentClock, usePrefs } from '../lib/prefs';
 import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
@@ -15,6 +15,7 @@ import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { PlainField } from '../ui/FormFields';
 import { Listing } from '../ui/Listing';
+import { PublicKeyField } from '../ui/PublicKeyField';
 import { ShortKey } from '../ui/ShortKey';
 import { CopyTerraform } from '../ui/Terraform';
 import { Exact } from '../ui/Tip';
@@ -86,7 +87,7 @@ export function RevocationsTab({ account, query, issuances, blocked }: Props) {
                     <td className="num ink2">
                       <Exact value={fromNow(row.before, now)} exact={exactTime(row.before, zone)} />
                     </td>
-                    <td className="num ink2 from-desk">{row.valid_until ? <Exact value={fromNow(row.valid_until, now)} exact={exactTime(row.valid_until, zone)} /> : <span className="ink3">no longer</span>}</td>
+                    <td className="num ink2 from-desk">{row.valid_until ? <Exact value={fromNow(row.valid_until, now)} exact={exactTime(row.valid_until, zone)} /> : <span className="ink3">lifted</span>}</td>
                     <td className="ink2 from-desk from-1060">{row.reason || <span className="ink3">–</span>}</td>
                     <td className="num">
                       <span className="line row-actions">
@@ -116,7 +117,7 @@ export function RevocationsTab({ account, query, issuances, blocked }: Props) {
         act="Lift revocation"
         name={taking ? (taking.public_key === '*' ? 'every key' : taking.public_key.slice(0, 9)) : ''}
         impact={[]}
-        consequence="No JWT is known that would be good again."
+        consequence="No credential issued here becomes valid again. A JWT that you signed yourself does, unless it has expired."
         onConfirm={async () => {
           if (!taking) return;
           await api.DELETE('/v1/accounts/{account}/revocations/{nkey}', { params: { path: { account, nkey: taking.public_key } } });
@@ -135,8 +136,7 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
   const [key, setKey] = useState('');
   const [before, setBefore] = useState('');
   const [reason, setReason] = useState('');
-  const [seed, setSeed] = useState(false);
-  const wrongKey = which === 'one' ? userKeyProblem(key) : null;
+  const wrongKey = which === 'one' ? publicKeyProblem(key, 'user') : null;
   const wrongTime = problemOf(readTime(before, currentClock()));
   return (
     <FormDialog
@@ -170,21 +170,7 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
         ]}
         help={which === 'all' ? 'Every client of the account is disconnected and needs a new credential.' : undefined}
       />
-      {which === 'one' ? (
-        <PlainField
-          label="Public user nkey"
-          mono
-          value={key}
-          onChange={(value) => {
-            // A seed does not stay in the field, nor anywhere else.
-            const found = looksLikeSeed(value) && value.trim().length > 20;
-            setSeed(found);
-            setKey(found ? '' : value);
-          }}
-          error={seed ? 'That was a seed, so it was not taken. Paste the public key, which starts with U.' : key ? wrongKey : null}
-          placeholder="U…"
-        />
-      ) : null}
+      {which === 'one' ? <PublicKeyField kind="user" label="Public user nkey" value={key} onChange={setKey} /> : null}
       <TimeField label="Issued up to" optional value={before} onChange={setBefore} error={wrongTime} placeholder="now" help="JWTs issued later stay good." />
       <PlainField label="Reason" optional value={reason} onChange={setReason} help="Kept with the revocation and in the audit log." />
     </FormDialog>

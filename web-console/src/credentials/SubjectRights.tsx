@@ -6,6 +6,7 @@ import { SubjectList } from '../ui/SubjectChip';
 /** What the users of a group may publish or subscribe to, the account's default permissions included. */
 export function SubjectRights({ group, side }: { group: SigningKeyGroup; side: 'publish' | 'subscribe' }) {
   const account = useAccount(group.account_id).data;
+  if (group.unscoped) return <span className="ink2">what each JWT allows</span>;
   if (!account) return <span className="ink3">–</span>;
   const { allow, deny } = subjectRights(group.template, account.default_permissions, side);
   const presets = Boolean(group.template.presets?.length);

@@ -82,6 +82,7 @@ export const ACCOUNT_SECTIONS = [
         text: 'Users and keys',
         keywords: 'credentials creds jwt nkey acl permissions revoke',
       },
+      { to: `${ACCOUNT}/auth-callout`, text: 'Auth callout', keywords: 'sentinel xkey' },
       { to: `${ACCOUNT}/sharing`, text: 'Sharing', keywords: 'share exports imports' },
     ],
   },

@@ -30,6 +30,7 @@ export const TASKS = [
   task('Restore a snapshot', `${ACCOUNT}/streams/~snapshots`, 'backup recover'),
   task('Restore a deleted stream', `${ACCOUNT}/settings`, 'undelete undo trash recover bucket'),
   task('Add or change a device', `${ACCOUNT}/mqtt`, "create new edit mqtt device's topics"),
+  task('Use my own signing key', `${ACCOUNT}/credentials`, 'nsc unscoped', { tab: 'groups' }),
   task('Check a permission', `${ACCOUNT}/connections`, 'denied violation', { tab: 'check' }),
   task('See why a client was refused', `${ACCOUNT}/connections`, 'disconnected', { tab: 'events' }),
   task('Create an alert rule', `${ACCOUNT}/alerts`, 'new add threshold', { tab: 'rules' }),

@@ -47,6 +47,7 @@ export const EXAMPLE_BODIES: Record<string, object> = {
   checkScopeTemplate: { publish: { allow: ['orders.>'] }, subscribe: { allow: ['_INBOX.>'] } },
   updateSigningKeyGroup: { description: 'Order and invoice workers' },
   rotateSigningKey: { overlap: '24h' },
+  putAuthCallout: { service_user_id: 'usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF', target_account_ids: [OTHER_ACCOUNT] },
 
   updateMqtt: { queue_max_bytes: 128 * MIB },
   updateMqttDevice: { subscribe: ['commands/press-7', 'ota/#'] },

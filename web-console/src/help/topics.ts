@@ -19,6 +19,7 @@ export const TOPICS: Record<string, Topic> = {
   connectors: { routes: ['connectors'] },
   snapshots: { routes: ['~snapshots'] },
   'credentials-and-permissions': { routes: ['credentials'] },
+  identities: { routes: ['auth-callout'] },
   sharing: { routes: ['sharing'] },
   connections: { routes: ['connections'] },
   'edge-sites': { routes: ['edge-sites'] },

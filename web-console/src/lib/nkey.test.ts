@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeSeed, userKeyProblem } from './nkey';
+import { looksLikeSeed, publicKeyProblem } from './nkey';
 
 const KEY = 'UDTHQKLEKOL4GE5N2CABHOESIXQ6JPWWNRBQGKQJLSIJSYBRNWCCNTWP';
+const userKeyProblem = (text: string) => publicKeyProblem(text, 'user');
 
 describe('public user keys', () => {
   it('takes a key made by the nats CLI', () => {
@@ -19,6 +20,19 @@ describe('public user keys', () => {
     expect(looksLikeSeed(seed)).toBe(true);
     expect(userKeyProblem(seed)).toContain('seed');
     expect(userKeyProblem(seed)).not.toContain(seed);
+  });
+  it('finds a seed however it is pasted', () => {
+    const seed = `SAA${'NOTAREALKEY'.repeat(5)}`;
+    const pasted = [
+      seed.toLowerCase(),
+      seed.replace(/.{8}/g, '$& '),
+      `SEED="${seed}"`,
+      KEY + seed,
+      `${seed}\n${KEY}`,
+      '-----BEGIN USER NKEY SEED-----',
+    ];
+    expect(pasted.filter((text) => !looksLikeSeed(text))).toEqual([]);
+    expect(looksLikeSeed(`UDSUA${KEY.slice(5)}`)).toBe(false);
   });
   it('refuses keys of other kinds', () => {
     expect(userKeyProblem(`A${KEY.slice(1)}`)).toContain('starts with U');

@@ -1,4 +1,4 @@
-// Enough of the nkey format to tell a public user key from a typo, and from a seed.
+// Enough of the nkey format to tell a public key from a typo, and from a seed.
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
@@ -29,16 +29,24 @@ function crc16(data: Uint8Array): number {
   return crc;
 }
 
+export const KEY_PREFIXES = { user: 'U', account: 'A', curve: 'X' } as const;
+export type KeyKind = keyof typeof KEY_PREFIXES;
+
+/** Finds a seed in any case, with spaces, cut short, or within other text. */
 export function looksLikeSeed(text: string): boolean {
-  return /^S[UAONCX]/.test(text.trim()) || text.includes('NKEY SEED');
+  const packed = text.replace(/\s/g, '').toUpperCase();
+  return /(^|[^A-Z0-9])S[UAONCX]A[A-Z2-7]{17}|S[UAONCX]A[A-Z2-7]{55}|NKEYSEED/.test(packed);
 }
 
-/** Why text is not a public user nkey; null when it is one. The text of a seed is never repeated. */
-export function userKeyProblem(text: string): string | null {
+/** Why text is not a public nkey of this kind; null when it is one. The text of a seed is never repeated. */
+export function publicKeyProblem(text: string, kind: KeyKind): string | null {
   const key = text.trim();
-  if (key === '') return 'The public key is needed; it starts with U.';
-  if (looksLikeSeed(key)) return 'This is a seed. Keep it: only the public key, which starts with U, goes here.';
-  if (!/^U[A-Z2-7]{55}$/.test(key)) return 'A public user nkey is 56 characters long, starts with U and has capital letters and 2 to 7.';
+  const prefix = KEY_PREFIXES[kind];
+  if (key === '') return `The public key is needed; it starts with ${prefix}.`;
+  if (looksLikeSeed(key))
+    return `This is a seed. Keep it: only the public key, which starts with ${prefix}, goes here.`;
+  if (!key.startsWith(prefix) || !/^[A-Z2-7]{56}$/.test(key))
+    return `A public ${kind} nkey is 56 characters long, starts with ${prefix} and has capital letters and 2 to 7.`;
   const raw = decode(key);
   if (!raw || raw.length < 35) return 'These characters do not decode to a key.';
   const given = (raw[33] as number) | ((raw[34] as number) << 8);

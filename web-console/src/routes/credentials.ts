@@ -18,3 +18,10 @@ export const credentials = createRoute({
   }),
   component: lazyRouteComponent(() => import('../credentials/CredentialsPage'), 'CredentialsPage'),
 });
+
+export const authCallout = createRoute({
+  getParentRoute: () => account,
+  path: '/auth-callout',
+  staticData: { crumb: { text: 'Auth callout' } },
+  component: lazyRouteComponent(() => import('../callout/CalloutPage'), 'CalloutPage'),
+});

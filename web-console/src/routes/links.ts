@@ -2,7 +2,19 @@ import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account } from './parents';
 import { tabSearch } from './tab-search';
 
-const KEYS = ['q', 'user', 'kind', 'subject', 'consumer', 'sort', 'type', 'connection', 'action', 'queue'] as const;
+const KEYS = [
+  'q',
+  'user',
+  'kind',
+  'login',
+  'subject',
+  'consumer',
+  'sort',
+  'type',
+  'connection',
+  'action',
+  'queue',
+] as const;
 
 export type ConnectionsSearch = { tab?: 'events' | 'check' } & Partial<Record<(typeof KEYS)[number], string>>;
 

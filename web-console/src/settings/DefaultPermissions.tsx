@@ -35,7 +35,8 @@ function reachWords(groups: readonly SigningKeyGroup[]): string {
   const others = groups.filter((group) => !followsDefaults(group.template));
   if (reached.length === 0) return 'No user: every signing-key group has permissions of its own.';
   const users = reached.reduce((sum, group) => sum + group.user_count, 0);
-  return `${plural(users, 'user')} of ${names(reached)}.${others.length ? ` Not ${names(others)}, with permissions of ${others.length === 1 ? 'its' : 'their'} own.` : ''}`;
+  const signed = reached.some((group) => group.key_holder === 'tenant') ? ', and those that you sign there without permissions' : '';
+  return `${plural(users, 'user')} of ${names(reached)}${signed}.${others.length ? ` Not ${names(others)}, with permissions of ${others.length === 1 ? 'its' : 'their'} own.` : ''}`;
 }
 
 /** What users may do whose signing-key group says nothing. */

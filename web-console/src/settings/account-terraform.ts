@@ -1,3 +1,4 @@
+import { readCallout } from '../api/callout';
 import { api, body } from '../api/client';
 import type { Page, PageQuery } from '../api/filled-page';
 import { readAsImported } from '../api/read-schema';
@@ -35,11 +36,12 @@ async function gather(account: Account, project: Project): Promise<Item[]> {
       all(async (query) => body(await api.GET('/v1/accounts/{account}/mqtt/devices', { params: { path, query } }))),
       api.GET('/v1/accounts/{account}/mqtt', { params: { path } }).then((answer) => body(answer)),
     ]);
-  const [connectors, schedules, sites, rules] = await Promise.all([
+  const [connectors, schedules, sites, rules, callout] = await Promise.all([
     all(async (query) => body(await api.GET('/v1/accounts/{account}/connectors', { params: { path, query } }))),
     all(async (query) => body(await api.GET('/v1/accounts/{account}/snapshot-schedules', { params: { path, query } }))),
     all(async (query) => body(await api.GET('/v1/accounts/{account}/edge-sites', { params: { path, query } }))),
     all(async (query) => body(await api.GET('/v1/accounts/{account}/alert-rules', { params: { path, query } }))),
+    readCallout(account.id),
   ]);
   // Devices and edge sites own their users, connectors their consumers, and a failover mirror its standby copies.
   const ownedUsers = new Set([...devices.map((device) => device.id), ...sites.map((site) => site.user_id)]);
@@ -55,6 +57,7 @@ async function gather(account: Account, project: Project): Promise<Item[]> {
   for (const object of groups) items.push({ kind: 'signing_key_group', object });
   for (const object of users.filter((user) => user.state !== 'revoked' && !ownedUsers.has(user.id)))
     items.push({ kind: 'user', object });
+  if (callout) items.push({ kind: 'auth_callout', object: callout });
   for (const object of devices.filter((device) => device.state !== 'revoked'))
     items.push({ kind: 'mqtt_device', object });
   if (mqtt.started) items.push({ kind: 'mqtt_settings', object: { ...mqtt, account_id: account.id } });

@@ -8,6 +8,7 @@ import { useCall } from '../lib/use-call';
 import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { CheckField, Locked, More, PlainField, SelectField } from '../ui/FormFields';
+import { PublicKeyField } from '../ui/PublicKeyField';
 import { noteDone } from '../ui/done-notes';
 
 interface Props {
@@ -94,7 +95,7 @@ export function ImportDialog({ account, start, offer, taken, onClose }: Props) {
           {form.from === 'account' ? (
             <SelectField label="Account" mono value={form.account} onChange={set('account')} error={tried ? errors.account : undefined} options={[{ value: '', label: 'Choose' }, ...others.map((entry) => ({ value: entry.account.id, label: `${entry.account.name}, ${entry.project.name}` }))]} />
           ) : (
-            <PlainField label="Public key of the account" mono value={form.publicKey} onChange={set('publicKey')} error={shown('publicKey')} placeholder="A…" />
+            <PublicKeyField kind="account" label="Public key of the account" value={form.publicKey} onChange={set('publicKey')} error={shown('publicKey')} />
           )}
           <Choice
             label="Kind"

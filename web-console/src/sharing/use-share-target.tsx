@@ -3,7 +3,8 @@ import { useTree } from '../api/queries';
 import type { FormUnit } from '../lib/duration';
 import { lifeDuration, lifeProblem } from '../lib/scopes';
 import { Choice } from '../ui/Field';
-import { CheckField, PlainField, SelectField } from '../ui/FormFields';
+import { CheckField, SelectField } from '../ui/FormFields';
+import { PublicKeyField } from '../ui/PublicKeyField';
 import { DurationField } from '../ui/TypedFields';
 
 /** The fields that say which account gets a share and for how long. `taken` has the ids of those that have one. */
@@ -55,13 +56,12 @@ export function useShareTarget(owner: string, taken: readonly (string | null)[])
           <CheckField checked={accept} onChange={setAccept} text="Accept at once in its name" />
         </>
       ) : (
-        <PlainField
+        <PublicKeyField
+          kind="account"
           label="Public key of the account"
-          mono
           value={key}
           onChange={setKey}
           error={keyWrong}
-          placeholder="A…"
           help="Its people find it under Connect."
         />
       )}

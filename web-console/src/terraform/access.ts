@@ -49,6 +49,8 @@ export const SIGNING_KEY_GROUP: readonly Attribute[] = [
   needed('name'),
   reference('account', 'account_id'),
   description,
+  text('tenant_public_key', { field: 'public_key', when: (group) => group.key_holder === 'tenant' }),
+  flag('unscoped'),
   object(
     'scope',
     [
@@ -63,9 +65,11 @@ export const SIGNING_KEY_GROUP: readonly Attribute[] = [
       list('source_cidrs'),
       flag('bearer'),
     ],
-    { field: 'template' },
+    { field: 'template', when: (group) => !group.unscoped },
   ),
 ];
+
+export const AUTH_CALLOUT: readonly Attribute[] = [reference('account', 'account_id'), reference('service_user', 'service_user_id'), text('xkey'), list('target_accounts', { field: 'target_account_ids' })];
 
 export const USER: readonly Attribute[] = [needed('name'), reference('signing_key_group', 'signing_key_group_id'), flag('disabled'), duration('jwt_ttl'), list('tags'), rateLimits];
 

@@ -1,7 +1,7 @@
 import { plainAmount } from '../lib/money';
 import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
-import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
+import { ACCOUNT, API_TOKEN, AUTH_CALLOUT, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
 import { ALERT_RULE, NOTIFICATION_CHANNEL } from './alerts';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { CONNECTOR, secretsComment } from './connectors';
@@ -41,6 +41,7 @@ const KINDS = {
   account: { attributes: ACCOUNT, label: name, importId: id },
   signing_key_group: { attributes: SIGNING_KEY_GROUP, label: name, importId: id },
   user: { attributes: USER, label: name, importId: id },
+  auth_callout: { attributes: AUTH_CALLOUT, label: () => 'this', importId: (object) => path(object.account_id) },
   credential: {
     attributes: CREDENTIAL,
     label: (object) => String(object.user_name ?? object.id),

@@ -8,14 +8,17 @@ export const SITE = 'edge_01J9ZQ4T7YJ3M5X8R2B6C0D1EF';
 export const CONNECTION = 'k3x7q2m4abcd-42';
 
 function client(state: TestingState): Connection {
-  const user = state.users[0];
+  const ownKey = state.groups.find((group) => group.key_holder === 'tenant');
+  const user = ownKey ? undefined : state.users[0];
   return {
     id: CONNECTION,
     kind: 'client',
+    login: ownKey ? (state.access.callout ? 'callout' : 'tenant_key') : 'credential',
+    signing_key_group_id: ownKey?.id ?? null,
     credential: {
       user_id: user?.id ?? null,
       user_name: user?.name ?? 'checkout-api',
-      issuance_id: state.issuances[0]?.id ?? null,
+      issuance_id: ownKey ? null : (state.issuances[0]?.id ?? null),
       is_device: false,
       public_key: `U${'D5Q2TZCL7LQ'.repeat(5)}`,
     },
@@ -40,10 +43,23 @@ function client(state: TestingState): Connection {
 }
 
 function refusal(state: TestingState): ConnectionEvent {
-  const { kind, credential, name, ip, node, connected_at, last_active_at } = client(state);
+  const { kind, login, signing_key_group_id, credential, name, ip, node, connected_at, last_active_at } = client(state);
   const reason = 'Permissions Violation for Publish to "billing.refund"';
   const times = { count: 12, first_at: connected_at, last_at: last_active_at };
-  return { id: 'k3x7q2m4abcd-1', type: 'permission', topic: null, reason, kind, credential, name, ip, node, ...times };
+  return {
+    id: 'k3x7q2m4abcd-1',
+    type: 'permission',
+    topic: null,
+    reason,
+    kind,
+    login,
+    signing_key_group_id,
+    credential,
+    name,
+    ip,
+    node,
+    ...times,
+  };
 }
 
 function site(state: TestingState): EdgeSite {

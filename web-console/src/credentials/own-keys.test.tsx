@@ -1,0 +1,55 @@
+import { screen, within } from '@testing-library/react';
+import { expect, it } from 'vitest';
+import { found } from '../../testing/call';
+import { freightState } from '../../testing/freight';
+import { renderApp } from '../../testing/render-app';
+import { addGroup, OWN_KEY, setCallout, XKEY } from '../../testing/responses/credentials';
+import { CONNECTION } from '../../testing/responses/links';
+import { IDS } from '../../testing/seed';
+import { render } from '../terraform/render';
+
+const A = `/accounts/${IDS.account}`;
+const button = (name: string) => screen.findByRole('button', { name });
+
+it('creates an unscoped group without a template, and warns before deleting it', async () => {
+  const { user, state } = renderApp(`${A}/credentials?tab=groups`);
+  await user.click(await button('Create group'));
+  const dialog = within(await screen.findByRole('dialog'));
+  await user.type(dialog.getByLabelText('Name'), 'web');
+  await user.click(dialog.getByRole('radio', { name: 'My own key' }));
+  await user.click(dialog.getByLabelText('Public signing key'));
+  await user.paste(` ${OWN_KEY} `);
+  await user.click(dialog.getByRole('radio', { name: 'Unscoped' }));
+  await user.click(dialog.getByRole('button', { name: 'Create group' }));
+  await screen.findByText('Your own key, unscoped');
+  expect([state.groups[1]?.public_key, state.groups[1]?.template]).toEqual([OWN_KEY, {}]);
+  await user.click(await button('Delete web'));
+  await screen.findByText(/Every user that you signed with this key is disconnected/);
+});
+
+it('does not offer such a group for a credential', async () => {
+  const state = freightState();
+  addGroup(state);
+  renderApp(`${A}/credentials?create=true`, state);
+  const options = within(await screen.findByLabelText('Signing-key group')).getAllByRole('option');
+  expect(options.map((option) => option.textContent)).toEqual(['default', 'fleet']);
+});
+
+it('revokes a callout user by key, and says that the service decides the next login', async () => {
+  const state = freightState();
+  addGroup(state);
+  setCallout(state);
+  const { user } = renderApp(`${A}/connections?connection=${CONNECTION}`, state);
+  await user.click(await button('Revoke key'));
+  await screen.findByText(/new key at each login/);
+  await user.click(await button('Revoke key'));
+  await screen.findByText('Key revoked.');
+  expect(state.access.revocations.at(-1)?.public_key).toMatch(/^UD5Q2TZCL7LQ/);
+});
+
+it('writes only keys that the tenant holds to Terraform', () => {
+  const state = freightState();
+  expect(render('signing_key_group', found(state.groups[0])).resource).not.toContain('public_key');
+  expect(render('signing_key_group', addGroup(state)).resource).toContain(OWN_KEY);
+  expect(render('auth_callout', setCallout(state)).resource).toContain(XKEY);
+});

@@ -1,0 +1,53 @@
+import type { CodeTab } from '../ui/Code';
+
+const javascript = (account: string, unscoped: boolean) => `// npm install @nats-io/jwt
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createUser, encodeUser, fmtCreds } from '@nats-io/jwt';
+
+const account = '${account}';
+const signer = readFileSync('signing.nk', 'utf8').trim();
+const user = createUser();
+const claims = ${
+  unscoped
+    ? `{
+  pub: { allow: ['users.alice.>'] },
+  sub: { allow: ['users.alice.>'] },
+}`
+    : `{ tags: ['id:alice'] }`
+};
+const jwt = await encodeUser('alice', user, account, claims, {
+  signer,
+  scopedUser: ${!unscoped},
+  exp: Math.floor(Date.now() / 1000) + 3600,
+});
+writeFileSync('alice.creds', fmtCreds(jwt, user), { mode: 0o600 });
+`;
+
+const go = (account: string, unscoped: boolean) => `// go get github.com/nats-io/jwt/v2 github.com/nats-io/nkeys
+func sign(signer nkeys.KeyPair, userKey string) (string, error) {
+	claims := jwt.NewUserClaims(userKey)
+	claims.Name = "alice"
+	claims.IssuerAccount = "${account}"
+	claims.Expires = time.Now().Add(time.Hour).Unix()
+	${unscoped ? 'claims.Pub.Allow.Add("users.alice.>")' : 'claims.SetScoped(true)'}
+	${unscoped ? 'claims.Sub.Allow.Add("users.alice.>")' : 'claims.Tags.Add("id:alice")'}
+	return claims.Encode(signer)
+}
+`;
+
+const nsc = (unscoped: boolean) => `# Download account.jwt first. The operator is only a placeholder.
+nsc -H keys add operator local
+nsc -H keys import account --file account.jwt --force
+nsc -H keys add user alice --private-key signing.nk \\
+  ${unscoped ? "--allow-pubsub 'users.alice.>'" : '--tag id:alice'} --expiry 1h
+nsc -H keys generate creds --name alice > alice.creds
+`;
+
+/** Code that signs a user of the account with this public key. */
+export function signSnippets(account: string, unscoped: boolean): CodeTab[] {
+  return [
+    { name: 'JavaScript', language: 'javascript', text: javascript(account, unscoped) },
+    { name: 'Go', language: 'go', text: go(account, unscoped) },
+    { name: 'nsc', language: 'shell', text: nsc(unscoped) },
+  ];
+}
