@@ -17,6 +17,7 @@ Usage: penstock COMMAND [ARGS]
   node kill|isolate|start NAME [--home DIR]  lose a broker node and bring it back
   region kill|isolate|start NAME [--home DIR]
                                              the same for all nodes of a region
+  drill [--home DIR]                         kill a zone and then the quorum under load, and count what was lost
   clock [--home DIR] [--advance 35d|--to TIME]
                                              show or move billing's clock, to see an invoice without waiting a month
   admin ARGS [--home DIR]                    penstock-admin, the operator's command: backup, keys, trust, realm (-h lists them)
@@ -37,7 +38,7 @@ java() {
 command=${1:-help}
 [ $# -eq 0 ] || shift
 case $command in
-  up | down | status | logs | token | node | region | clock)
+  up | down | status | logs | token | node | region | drill | clock)
     java -Xmx384m -Dpenstock.root="$root" -Dpenstock.command="$0" -jar "$root/lib/local-stack/penstock-local-stack.jar" "$command" "$@"
     ;;
   admin) exec "$root/bin/penstock-admin" "$@" ;;
