@@ -389,9 +389,11 @@ abstract class NodeChecks {
         createAccountWithWorkers();
         Answer issued = issue("worker", "w1");
         String event = """
-                {"client": {"acc": "%s", "user": "%s", "lang": "g\\u0000o"}}
+                {"client": {"acc": "%s", "user": "%s", "issuer_key": "%s", "lang": "g\\u0000o"}}
                 """.formatted(
-                        controlPlane.get("/accounts/" + account).text("public_key"), issued.text("user_public_key"));
+                        controlPlane.get("/accounts/" + account).text("public_key"),
+                        issued.text("user_public_key"),
+                        putGroup("worker").text("public_key"));
         evidence.accept("$SYS.ACCOUNT.A.CONNECT", event.getBytes(StandardCharsets.UTF_8));
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(controlPlane

@@ -14,13 +14,14 @@ import io.penstock.accountservice.store.RestoreState;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.SigningKey;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.ValidationResults;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
@@ -30,6 +31,7 @@ import org.jboss.logging.Logger;
 public class ClaimsBuilder {
     private static final Logger LOG = Logger.getLogger(ClaimsBuilder.class);
 
+    private final CalloutClaims callout;
     private final Accounts accounts;
     private final Groups groups;
     private final Revocations revocations;
@@ -40,6 +42,7 @@ public class ClaimsBuilder {
     private final Clock clock;
 
     ClaimsBuilder(
+            CalloutClaims callout,
             Accounts accounts,
             Groups groups,
             Revocations revocations,
@@ -48,6 +51,7 @@ public class ClaimsBuilder {
             OpenRegions regions,
             RestoreState restore,
             Clock clock) {
+        this.callout = callout;
         this.regions = regions;
         this.accounts = accounts;
         this.groups = groups;
@@ -60,10 +64,11 @@ public class ClaimsBuilder {
 
     /** The claims; a problem of the caller's when what is wanted breaks a rule. */
     public AccountClaims build(AccountEntity account) {
-        Map<String, Long> revoked = new LinkedHashMap<>();
-        revocations.inForce(account.accountId).forEach((key, event) -> revoked.put(key, event.revokedAt));
-        AccountClaims claims = ClaimsFactory.account(
-                account.publicKey, specs.of(account), signingKeys(account), revoked, this::publicKeyOf);
+        Map<String, Long> revoked = RevocationLimit.signed(revocations.inForce(account.accountId));
+        AccountClaims claims = callout.addTo(
+                ClaimsFactory.account(
+                        account.publicKey, specs.of(account), signingKeys(account), revoked, this::publicKeyOf),
+                account);
         ValidationResults results = claims.validate(clock.instant());
         refuse(Stream.concat(
                         results.issues().stream()
@@ -71,7 +76,16 @@ public class ClaimsBuilder {
                                 .map(ValidationResults.Issue::description),
                         results.mistakes().stream())
                 .toList());
-        return restore.inProgress() ? RestoreClaims.of(claims) : regions.withDefault(claims);
+        return withTenantKeyTags(
+                restore.inProgress() ? RestoreClaims.of(claims) : regions.withDefault(claims), account);
+    }
+
+    /** The tags stay during a suspension or a restore, so that {@link NewerClaims} can tell those from a removal. */
+    private AccountClaims withTenantKeyTags(AccountClaims claims, AccountEntity account) {
+        Stream<String> others = claims.tags().stream()
+                .filter(tag -> !tag.strip().toLowerCase(Locale.ROOT).startsWith(TenantKeys.TAG_PREFIX));
+        Stream<String> ofKeys = groups.tenantKeys(account.accountId).stream().map(TenantKeys::tag);
+        return claims.toBuilder().tags(Stream.concat(others, ofKeys).toList()).build();
     }
 
     /**
@@ -117,20 +131,26 @@ public class ClaimsBuilder {
             if (!listed || group.state != GroupState.ACTIVE) {
                 continue;
             }
+            if (group.hasLiveTenantKey()) {
+                keys.add(signingKey(group, group.tenantKey, group.unscoped));
+            }
             for (KeyVersionEntity version : groups.versions(group)) {
                 if (version.state != KeyState.REMOVED && isKept(group, version)) {
-                    keys.add(
-                            ofConnectors
-                                    ? new SigningKey(version.publicKey, null)
-                                    : ClaimsFactory.signingKey(
-                                            version.publicKey,
-                                            ManagementGroup.signedRole(group.role, group.internal),
-                                            group.description,
-                                            specs.of(group)));
+                    keys.add(signingKey(group, version.publicKey, ofConnectors));
                 }
             }
         }
         return keys;
+    }
+
+    private SigningKey signingKey(GroupEntity group, String publicKey, boolean unscoped) {
+        return unscoped
+                ? new SigningKey(publicKey, null)
+                : ClaimsFactory.signingKey(
+                        publicKey,
+                        ManagementGroup.signedRole(group.role, group.internal),
+                        group.description,
+                        specs.of(group));
     }
 
     /**

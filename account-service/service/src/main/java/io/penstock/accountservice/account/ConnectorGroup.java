@@ -1,7 +1,6 @@
 package io.penstock.accountservice.account;
 
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The internal signing-key group of an account's connectors. It is created with the first lease. Its key has no scope,
@@ -13,11 +12,8 @@ public final class ConnectorGroup {
 
     public static final Duration TOKEN_LIFETIME = Duration.ofHours(24);
 
-    private static final PermissionsSpec.Rules NOTHING = new PermissionsSpec.Rules(List.of(), List.of(">"));
-
     /** Only the previous release reads the template, so it allows nothing. */
-    static final TemplateSpec TEMPLATE =
-            new TemplateSpec(NOTHING, NOTHING, null, null, null, null, List.of(), List.of(), List.of(), null, false);
+    static final TemplateSpec TEMPLATE = TemplateSpec.denyAll(false);
 
     private ConnectorGroup() {}
 }

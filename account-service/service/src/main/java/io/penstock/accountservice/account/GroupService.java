@@ -12,6 +12,7 @@ import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -23,12 +24,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Signing-key groups and the life of their keys. */
 @ApplicationScoped
 public class GroupService {
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(366);
 
+    private final RevocationJournal journal;
+    private final KeysInUse keysInUse;
     private final Accounts accounts;
     private final Groups groups;
     private final ClaimsBuilder claims;
@@ -38,6 +43,8 @@ public class GroupService {
     private final Clock clock;
 
     GroupService(
+            RevocationJournal journal,
+            KeysInUse keysInUse,
             Accounts accounts,
             Groups groups,
             ClaimsBuilder claims,
@@ -45,6 +52,8 @@ public class GroupService {
             KeyVault vault,
             AuditLog audit,
             Clock clock) {
+        this.journal = journal;
+        this.keysInUse = keysInUse;
         this.accounts = accounts;
         this.groups = groups;
         this.claims = claims;
@@ -52,6 +61,13 @@ public class GroupService {
         this.vault = vault;
         this.audit = audit;
         this.clock = clock;
+    }
+
+    /** Whether {@link #put} would register a tenant-held key. */
+    public boolean addsTenantKey(String accountId, String groupId, GroupSpec spec) {
+        check(groupId, spec);
+        return spec.publicKey() != null
+                && Transaction.call(() -> groups.ofAccount(accountId, groupId).isEmpty());
     }
 
     /** Creates or changes a group. True when the account's claims have to change. */
@@ -62,10 +78,19 @@ public class GroupService {
             GroupEntity group = groups.ofAccount(accountId, groupId).orElse(null);
             String template = specs.write(spec.template());
             String description = spec.description() == null ? "" : spec.description();
-            if (group == null) {
+            if (group == null && spec.publicKey() != null) {
+                keysInUse.requireFree(account, spec.publicKey());
+                group = createWithoutKey(account, groupId, spec.role(), description, template, false);
+                group.tenantKey = spec.publicKey();
+                group.unscoped = spec.unscoped();
+                account.trackIdentities();
+            } else if (group == null) {
                 group = create(account, groupId, spec.role(), description, template, false);
             } else {
                 requireActive(group);
+                if (!Objects.equals(group.tenantKey, spec.publicKey()) || group.unscoped != spec.unscoped()) {
+                    throw ProblemException.invalid("public_key and unscoped cannot be changed; add another group");
+                }
                 if (group.role.equals(spec.role())
                         && group.description.equals(description)
                         && group.template.equals(template)) {
@@ -77,9 +102,23 @@ public class GroupService {
             }
             account.revision++;
             AccountClaims _ = claims.build(account);
-            audit.append(statement, "group.put", accountId, Map.of("group", groupId, "role", spec.role()));
+            audit.append(statement, "group.put", accountId, auditDetails(group));
             return true;
         });
+    }
+
+    private static Map<String, Object> auditDetails(GroupEntity group) {
+        return group.tenantKey == null
+                ? Map.of("group", group.groupId, "role", group.role)
+                : Map.of(
+                        "group",
+                        group.groupId,
+                        "role",
+                        group.role,
+                        "public_key",
+                        group.tenantKey,
+                        "unscoped",
+                        group.unscoped);
     }
 
     /**
@@ -95,6 +134,7 @@ public class GroupService {
             AccountEntity account = lockAlive(accountId);
             GroupEntity group = visible(accountId, groupId);
             requireActive(group);
+            requireServiceHeld(group);
             List<KeyVersionEntity> versions = groups.versions(group);
             List<KeyRef> gone = new ArrayList<>();
             for (KeyVersionEntity version : versions) {
@@ -122,12 +162,12 @@ public class GroupService {
 
     /** Removes a group with all its keys. False when it was removed before. */
     public boolean remove(Statement statement, String accountId, String groupId) {
-        List<KeyRef> removed = Transaction.call(() -> {
+        List<KeyRef> gone = new ArrayList<>();
+        Optional<GroupEntity> removed = Transaction.call(() -> {
             AccountEntity account = lockAlive(accountId);
             GroupEntity group = visible(accountId, groupId);
-            List<KeyRef> gone = new ArrayList<>();
             if (group.state == GroupState.REMOVED) {
-                return gone;
+                return Optional.empty();
             }
             group.state = GroupState.REMOVED;
             for (KeyVersionEntity version : groups.versions(group)) {
@@ -136,10 +176,11 @@ public class GroupService {
             }
             account.revision++;
             audit.append(statement, "group.removed", accountId, Map.of("group", groupId));
-            return gone;
+            return Optional.of(group);
         });
-        removed.forEach(vault::destroy);
-        return !removed.isEmpty();
+        gone.forEach(vault::destroy);
+        removed.filter(group -> group.tenantKey != null).ifPresent(journal::appendKeyRemoval);
+        return removed.isPresent();
     }
 
     /** Removes the account's retiring keys whose time is up. True when there were any. */
@@ -185,6 +226,16 @@ public class GroupService {
         }
     }
 
+    public static void requireServiceHeld(GroupEntity group) {
+        if (group.tenantKey != null) {
+            throw ProblemException.of(
+                    409,
+                    "tenant_held_key",
+                    "the tenant holds the key of group " + group.groupId
+                            + ", so the service cannot sign with it or rotate it");
+        }
+    }
+
     /** Brings the internal group of an account made by an earlier version up to date. True when it was not. */
     boolean refreshManagementGroup(String accountId) {
         String template = specs.write(ManagementGroup.TEMPLATE);
@@ -222,6 +273,13 @@ public class GroupService {
 
     private GroupEntity create(
             AccountEntity account, String groupId, String role, String description, String template, boolean internal) {
+        GroupEntity group = createWithoutKey(account, groupId, role, description, template, internal);
+        KeyVersionEntity _ = addVersion(group, 1);
+        return group;
+    }
+
+    private GroupEntity createWithoutKey(
+            AccountEntity account, String groupId, String role, String description, String template, boolean internal) {
         GroupEntity group = new GroupEntity();
         group.accountId = account.accountId;
         group.groupId = groupId;
@@ -232,7 +290,6 @@ public class GroupService {
         group.internal = internal;
         group.createdAt = clock.instant();
         groups.persistAndFlush(group);
-        KeyVersionEntity _ = addVersion(group, 1);
         return group;
     }
 
@@ -264,6 +321,12 @@ public class GroupService {
                 || spec.role().isBlank()
                 || spec.role().length() > 128) {
             throw ProblemException.invalid("role must have 1 to 128 characters");
+        }
+        if (spec.publicKey() != null && !NKeys.isPublicKey(KeyType.ACCOUNT, spec.publicKey())) {
+            throw ProblemException.invalid("public_key must be an account's public nkey (A…), never a seed");
+        }
+        if (spec.unscoped() && spec.publicKey() == null) {
+            throw ProblemException.invalid("unscoped needs a public_key");
         }
         if (spec.template() == null) {
             throw ProblemException.invalid("template must be given");

@@ -15,6 +15,7 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.SigningKey;
+import io.penstock.claims.TenantKeys;
 import io.penstock.statement.Statement;
 import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -88,7 +89,8 @@ public class NewerClaims {
                         Statement.SELF, account, key, RevocationEvent.Kind.REVOKED, second, REASON));
             }
         });
-        List<String> removed = removeKeysMissingFrom(held, account);
+        List<String> removed = new ArrayList<>(removeKeysMissingFrom(held, account));
+        removed.addAll(removeTenantKeysMissingFrom(held, account));
         // The next token must be newer than the nodes', or they would not take it.
         account.jwtIat = issuedAt;
         account.revision++;
@@ -119,6 +121,20 @@ public class NewerClaims {
                     version.state = KeyState.REMOVED;
                     removed.add(version.publicKey);
                 }
+            }
+        }
+        return removed;
+    }
+
+    private List<String> removeTenantKeysMissingFrom(AccountClaims held, AccountEntity account) {
+        AccountClaims own = StoredTokens.account(account.jwt, account.accountId);
+        List<String> removed = new ArrayList<>();
+        for (GroupEntity group : groups.allOf(account.accountId)) {
+            if (group.hasLiveTenantKey()
+                    && TenantKeys.isTenantHeld(own, group.tenantKey)
+                    && !TenantKeys.isTenantHeld(held, group.tenantKey)) {
+                group.tenantKeyRemoved = true;
+                removed.add(group.tenantKey);
             }
         }
         return removed;

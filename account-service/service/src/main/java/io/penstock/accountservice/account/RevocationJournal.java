@@ -3,10 +3,13 @@ package io.penstock.accountservice.account;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.GroupEntity;
+import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -33,6 +37,8 @@ import org.jboss.logging.Logger;
  * <p>A database restored from an older backup has forgotten the latest revocations. At start they are taken from here, so that
  * a restore does not let revoked users back in. With the keys in the database there is a file only if one is configured.
  * Each replica then needs a file of its own.
+ *
+ * <p>The file also lists removed tenant-held keys, because their removal leaves no trace in the key store.
  */
 @ApplicationScoped
 public class RevocationJournal {
@@ -42,6 +48,9 @@ public class RevocationJournal {
     public static final String FILE_NAME = "revocations.log";
 
     /** The file that is merged at start. It may be that of an imported key folder, which is not written. */
+    private final Groups groups;
+
+    private final CalloutService callouts;
     private final Optional<Path> file;
 
     private final Optional<LineLog> log;
@@ -51,7 +60,15 @@ public class RevocationJournal {
     private final ObjectMapper json;
 
     RevocationJournal(
-            ServiceConfig config, Accounts accounts, Revocations revocations, Locks locks, ObjectMapper json) {
+            Groups groups,
+            CalloutService callouts,
+            ServiceConfig config,
+            Accounts accounts,
+            Revocations revocations,
+            Locks locks,
+            ObjectMapper json) {
+        this.groups = groups;
+        this.callouts = callouts;
         ServiceConfig.Keystore keystore = config.keystore();
         this.file = keystore.revocationJournal().or(() -> keystore.dir().map(dir -> dir.resolve(FILE_NAME)));
         boolean written =
@@ -64,6 +81,15 @@ public class RevocationJournal {
     }
 
     /** A line of the file. */
+    private sealed interface Line {}
+
+    /** Release 0.3.0 skips such a line. */
+    private record KeyRemoval(String accountId, String removedGroup) implements Line {
+        static KeyRemoval of(GroupEntity group) {
+            return new KeyRemoval(group.accountId, group.groupId);
+        }
+    }
+
     private record Entry(
             String accountId,
             String userPublicKey,
@@ -71,7 +97,8 @@ public class RevocationJournal {
             long revokedAt,
             String reason,
             String actor,
-            Instant createdAt) {
+            Instant createdAt)
+            implements Line {
 
         static Entry of(RevocationEvent event) {
             return new Entry(
@@ -102,23 +129,33 @@ public class RevocationJournal {
         write(List.of(Entry.of(event)));
     }
 
+    void appendKeyRemoval(GroupEntity group) {
+        write(List.of(KeyRemoval.of(group)));
+    }
+
     /** Makes both copies equal; returns how many entries the database had lost. Runs at start. */
     public int reconcile() {
         if (file.isEmpty()) {
             return 0;
         }
-        List<Entry> here = read(file.get());
+        List<Line> here = read(file.get());
         int restored = Transaction.call(() -> {
             locks.exclusive("revocation-journal");
-            Set<Entry> there = new LinkedHashSet<>(stored());
+            Set<Line> there = new LinkedHashSet<>(stored());
             List<Entry> lost = here.stream()
-                    .filter(entry -> !there.contains(entry))
+                    .filter(line -> line instanceof Entry && !there.contains(line))
+                    .map(Entry.class::cast)
                     .distinct()
                     .sorted(Comparator.comparing(Entry::createdAt))
                     .toList();
             int count = 0;
             for (Entry entry : lost) {
                 count += restore(entry) ? 1 : 0;
+            }
+            for (Line line : here) {
+                if (line instanceof KeyRemoval removal && !there.contains(removal)) {
+                    count += removeAgain(removal) ? 1 : 0;
+                }
             }
             there.removeAll(new HashSet<>(here));
             write(new ArrayList<>(there));
@@ -138,8 +175,22 @@ public class RevocationJournal {
                 .getBytes(UTF_8);
     }
 
-    private List<Entry> stored() {
-        return revocations.list("order by id").stream().map(Entry::of).toList();
+    private List<Line> stored() {
+        return Stream.<Line>concat(
+                        revocations.list("order by id").stream().map(Entry::of),
+                        groups.withRemovedTenantKey().stream().map(KeyRemoval::of))
+                .toList();
+    }
+
+    private boolean removeAgain(KeyRemoval removal) {
+        Optional<AccountEntity> account = accounts.lock(removal.accountId());
+        Optional<GroupEntity> revived =
+                groups.ofAccount(removal.accountId(), removal.removedGroup()).filter(GroupEntity::hasLiveTenantKey);
+        revived.ifPresent(group -> {
+            group.tenantKeyRemoved = true;
+            account.orElseThrow().revision++;
+        });
+        return revived.isPresent();
     }
 
     private boolean restore(Entry entry) {
@@ -156,7 +207,9 @@ public class RevocationJournal {
                 .isPresent()) {
             return false;
         }
-        revocations.persist(entry.toEvent());
+        RevocationEvent event = entry.toEvent();
+        revocations.persist(event);
+        callouts.afterRevocation(account, event);
         account.revision++;
         return true;
     }
@@ -167,14 +220,14 @@ public class RevocationJournal {
         return latest.createdAt.isAfter(entry.createdAt()) && !voidsMore;
     }
 
-    private List<Entry> read(Path file) {
+    private List<Line> read(Path file) {
         if (!Files.exists(file)) {
             return List.of();
         }
-        List<Entry> entries = new ArrayList<>();
+        List<Line> entries = new ArrayList<>();
         try {
             for (String line : Files.readAllLines(file)) {
-                Entry entry = parse(line);
+                Line entry = parse(line);
                 if (entry != null) {
                     entries.add(entry);
                 }
@@ -186,16 +239,22 @@ public class RevocationJournal {
     }
 
     /** A line cut off by a crash was never acknowledged from here: the database has it. */
-    private Entry parse(String line) {
+    private Line parse(String line) {
         try {
-            return line.isBlank() ? null : json.readValue(line, Entry.class);
+            if (line.isBlank()) {
+                return null;
+            }
+            JsonNode fields = json.readTree(line);
+            return fields.has("removed_group")
+                    ? json.treeToValue(fields, KeyRemoval.class)
+                    : json.treeToValue(fields, Entry.class);
         } catch (JsonProcessingException e) {
             LOG.warnf("skipped a damaged line of %s", file.orElseThrow());
             return null;
         }
     }
 
-    private void write(List<Entry> entries) {
+    private void write(List<Line> entries) {
         try {
             if (log.isPresent()) {
                 log.get().append(lines(entries));
@@ -205,7 +264,7 @@ public class RevocationJournal {
         }
     }
 
-    private List<String> lines(List<Entry> entries) {
+    private List<String> lines(List<Line> entries) {
         return entries.stream().map(entry -> json.valueToTree(entry).toString()).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.accountservice.account;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
@@ -26,6 +27,8 @@ public class RevocationService {
     /** Nodes whose clocks run late still see a token as valid for this long after it expired. */
     private static final long PRUNE_MARGIN_SECONDS = 3600;
 
+    private final Groups groups;
+    private final CalloutService callouts;
     private final Accounts accounts;
     private final Revocations revocations;
     private final Issuances issuances;
@@ -34,12 +37,16 @@ public class RevocationService {
     private final Clock clock;
 
     RevocationService(
+            Groups groups,
+            CalloutService callouts,
             Accounts accounts,
             Revocations revocations,
             Issuances issuances,
             RevocationJournal journal,
             AuditLog audit,
             Clock clock) {
+        this.groups = groups;
+        this.callouts = callouts;
         this.accounts = accounts;
         this.revocations = revocations;
         this.issuances = issuances;
@@ -60,8 +67,13 @@ public class RevocationService {
         RevocationEvent revoked = Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             long now = clock.instant().getEpochSecond();
+            Map<String, RevocationEvent> inForce = revocations.inForce(accountId);
+            if (!userPublicKey.equals("*")
+                    && issuances.lastExpiry(accountId, userPublicKey).isEmpty()) {
+                RevocationLimit.requireRoomFor(userPublicKey, inForce);
+            }
             // A token issued just after an earlier revocation carries that second plus one, which may be ahead of now.
-            RevocationEvent earlier = revocations.inForce(accountId).get(userPublicKey);
+            RevocationEvent earlier = inForce.get(userPublicKey);
             long second = before == null
                     ? Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1)
                     : Math.max(before, earlier == null ? 0 : earlier.revokedAt);
@@ -101,6 +113,9 @@ public class RevocationService {
             if (inForce == null) {
                 throw ProblemException.of(ErrorCode.NOT_FOUND, "no revocation of " + userPublicKey + " is in force");
             }
+            if (userPublicKey.equals("*")) {
+                RevocationLimit.requireRoomWithoutWildcard(revocations.inForce(accountId));
+            }
             audit.append(statement, "revocation.lifted", accountId, Map.of("user_public_key", userPublicKey));
             return append(statement, account, userPublicKey, RevocationEvent.Kind.LIFTED, inForce.revokedAt, "lifted");
         });
@@ -109,15 +124,21 @@ public class RevocationService {
 
     /**
      * Drops revocations from the claims when every token they could concern has expired. Keys the ledger does not know
-     * stay: nobody can say when their tokens expire. True when the claims changed.
+     * stay: nobody can say when their tokens expire. A tenant-held key can sign for any user key, so with one only
+     * connectors' revocations are dropped. True when the claims changed.
      */
     boolean prune(String accountId) {
         List<RevocationEvent> pruned = Transaction.call(() -> {
             AccountEntity account = accounts.lock(accountId).orElseThrow();
             long now = clock.instant().getEpochSecond();
             List<RevocationEvent> entries = new ArrayList<>();
+            boolean tenantSigns = !groups.tenantKeys(accountId).isEmpty();
             for (RevocationEvent event : revocations.inForce(accountId).values()) {
-                OptionalLong last = ConnectorGroup.ID.equals(event.actor)
+                boolean ofConnector = ConnectorGroup.ID.equals(event.actor);
+                if (tenantSigns && !ofConnector) {
+                    continue;
+                }
+                OptionalLong last = ofConnector
                         ? OptionalLong.of(event.revokedAt + ConnectorGroup.TOKEN_LIFETIME.toSeconds())
                         : issuances.lastExpiry(accountId, event.userPublicKey);
                 boolean allKeys = event.userPublicKey.equals("*");
@@ -155,6 +176,7 @@ public class RevocationService {
         // PostgreSQL keeps microseconds, and the journal's copy must compare equal.
         event.createdAt = clock.instant().truncatedTo(ChronoUnit.MICROS);
         revocations.persist(event);
+        callouts.afterRevocation(account, event);
         account.revision++;
         return event;
     }

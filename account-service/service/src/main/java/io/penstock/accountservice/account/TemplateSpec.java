@@ -28,6 +28,11 @@ public record TemplateSpec(
         timeZone = timeZone == null ? "" : timeZone;
     }
 
+    static TemplateSpec denyAll(boolean bearer) {
+        PermissionsSpec.Rules nothing = new PermissionsSpec.Rules(List.of(), List.of(">"));
+        return new TemplateSpec(nothing, nothing, null, null, null, null, null, null, null, null, bearer);
+    }
+
     /** `HH:MM:SS` to `HH:MM:SS`, across midnight when it ends before it starts. */
     public record TimeRange(String start, String end) {}
 }

@@ -14,6 +14,7 @@ import java.util.List;
  * @param observedGeneration what every node has confirmed
  * @param revision counts changes of keys and revocations too
  * @param jwtIat unix second in the token signed last
+ * @param jwt the token signed last; only when one account is asked for
  * @param signingKeyGroups only when one account is asked for
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -29,6 +30,7 @@ record AccountView(
         String lastError,
         long jwtIat,
         Instant syncedAt,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String jwt,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<GroupView> signingKeyGroups,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<RevocationView> revocations) {
 
@@ -48,6 +50,7 @@ record AccountView(
                 account.lastError,
                 account.jwtIat,
                 account.syncedAt,
+                groups == null ? null : account.jwt,
                 groups,
                 revocations);
     }

@@ -1,5 +1,6 @@
 package io.penstock.accountservice.api;
 
+import io.penstock.accountservice.account.CalloutService;
 import io.penstock.accountservice.account.GroupService;
 import io.penstock.accountservice.account.GroupSpec;
 import io.penstock.accountservice.issue.IssueRequest;
@@ -7,6 +8,7 @@ import io.penstock.accountservice.issue.IssueService;
 import io.penstock.accountservice.issue.Issued;
 import io.penstock.accountservice.sync.DeviceSync;
 import io.penstock.accountservice.sync.SyncQueue;
+import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -22,6 +24,8 @@ import jakarta.ws.rs.core.Response;
 @Path("/internal/v1/accounts/{accountId}/signing-key-groups/{groupId}")
 @RunOnVirtualThread
 public class GroupResource {
+    private final SystemConnections system;
+    private final CalloutService callouts;
     private final GroupService groups;
     private final IssueService issuing;
     private final Views views;
@@ -30,12 +34,16 @@ public class GroupResource {
     private final CurrentStatement statement;
 
     GroupResource(
+            SystemConnections system,
+            CalloutService callouts,
             GroupService groups,
             IssueService issuing,
             Views views,
             SyncQueue queue,
             DeviceSync devices,
             CurrentStatement statement) {
+        this.system = system;
+        this.callouts = callouts;
         this.groups = groups;
         this.issuing = issuing;
         this.views = views;
@@ -47,6 +55,9 @@ public class GroupResource {
     @PUT
     public Response put(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, GroupSpec spec) {
+        if (groups.addsTenantKey(accountId, groupId, spec)) {
+            system.requireTenantKeySupport();
+        }
         if (groups.put(statement.get(), accountId, groupId, spec)) {
             queue.requestAndWait(accountId);
         }
@@ -86,6 +97,9 @@ public class GroupResource {
     public Response issue(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, IssueRequest request) {
         Issued issued = issuing.issue(statement.get(), accountId, groupId, request);
+        if (callouts.isEnabled(accountId)) {
+            queue.requestAndWait(accountId);
+        }
         if (issued.shortPassword() != null) {
             devices.pushAndWait(accountId, request.userId());
         }

@@ -3,9 +3,7 @@ package io.penstock.accountservice.issue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.accountservice.store.ClientText;
-import io.penstock.claims.Claims;
-import io.penstock.claims.InvalidTokenException;
-import io.penstock.claims.JwtDecoder;
+import io.penstock.accountservice.store.Groups;
 import io.penstock.support.observe.BackgroundJobs;
 import io.penstock.support.sql.Transaction;
 import io.quarkus.runtime.ShutdownEvent;
@@ -16,13 +14,16 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
@@ -34,6 +35,7 @@ public class ConnectionEvidence {
     private static final Logger LOG = Logger.getLogger(ConnectionEvidence.class);
     private static final int MAX_WAITING = 10_000;
 
+    private final Groups groups;
     private final ObjectMapper json;
     private final EntityManager entities;
     private final Clock clock;
@@ -42,7 +44,8 @@ public class ConnectionEvidence {
     private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("connection-evidence").factory());
 
-    ConnectionEvidence(ObjectMapper json, EntityManager entities, Clock clock, BackgroundJobs jobs) {
+    ConnectionEvidence(Groups groups, ObjectMapper json, EntityManager entities, Clock clock, BackgroundJobs jobs) {
+        this.groups = groups;
         this.json = json;
         this.entities = entities;
         this.clock = clock;
@@ -53,6 +56,7 @@ public class ConnectionEvidence {
             boolean connected,
             String accountPublicKey,
             String userPublicKey,
+            String issuer,
             String jti,
             Instant at,
             String lang,
@@ -77,6 +81,7 @@ public class ConnectionEvidence {
                         connected,
                         account,
                         user,
+                        text(client, "issuer_key"),
                         jti(client),
                         clock.instant(),
                         text(client, "lang"),
@@ -96,15 +101,15 @@ public class ConnectionEvidence {
         return ClientText.of(client.path(field).asText(""), 64);
     }
 
-    private static String jti(JsonNode client) {
-        String jwt = client.path("jwt").asText("");
-        if (jwt.isEmpty()) {
+    /** The node has verified the token, so its signature is not checked again. */
+    private String jti(JsonNode client) {
+        String[] parts = client.path("jwt").asText("").split("\\.", -1);
+        if (parts.length != 3) {
             return null;
         }
         try {
-            Claims claims = JwtDecoder.decode(jwt);
-            return ClientText.of(claims.registered().id(), 128);
-        } catch (InvalidTokenException e) {
+            return text(json.readTree(Base64.getUrlDecoder().decode(parts[1])), "jti");
+        } catch (IOException | IllegalArgumentException e) {
             return null;
         }
     }
@@ -118,10 +123,16 @@ public class ConnectionEvidence {
         // Replicas that lock the same rows in the same order do not deadlock.
         batch.sort(Comparator.comparing(Seen::userPublicKey).thenComparing(seen -> String.valueOf(seen.jti())));
         try {
-            Transaction.run(() -> batch.forEach(this::write));
+            Transaction.run(() -> writeIssuedHere(batch));
         } catch (RuntimeException e) {
             LOG.warnf("%d connection events could not be stored: %s", batch.size(), e.getMessage());
         }
+    }
+
+    /** A tenant-held key can sign any subject and token id. Its users change nothing here, and cost one query a batch. */
+    private void writeIssuedHere(List<Seen> batch) {
+        Set<String> own = groups.serviceHeld(batch.stream().map(Seen::issuer).collect(Collectors.toSet()));
+        batch.stream().filter(seen -> own.contains(seen.issuer())).forEach(this::write);
     }
 
     private void write(Seen seen) {

@@ -1,6 +1,7 @@
 package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.account.AccountLocks;
+import io.penstock.accountservice.account.CalloutService;
 import io.penstock.accountservice.account.GroupService;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.config.ServiceConfig;
@@ -35,6 +36,7 @@ import java.util.Map;
 public class IssueService {
     private static final int MAX_TAGS = 64;
 
+    private final CalloutService callouts;
     private final Accounts accounts;
     private final GroupService groups;
     private final Issuances issuances;
@@ -48,6 +50,7 @@ public class IssueService {
     private final SecureRandom random = new SecureRandom();
 
     IssueService(
+            CalloutService callouts,
             Accounts accounts,
             GroupService groups,
             Issuances issuances,
@@ -58,6 +61,7 @@ public class IssueService {
             AuditLog audit,
             ServiceConfig config,
             Clock clock) {
+        this.callouts = callouts;
         this.accounts = accounts;
         this.groups = groups;
         this.issuances = issuances;
@@ -95,7 +99,9 @@ public class IssueService {
             AccountEntity account = AccountLocks.active(accounts, accountId);
             GroupEntity group = groups.visible(accountId, groupId);
             GroupService.requireActive(group);
+            GroupService.requireServiceHeld(group);
             refuseRepetition(accountId, request.issuanceId());
+            callouts.beforeIssue(account, request.userId());
             long now = clock.instant().getEpochSecond();
             // A node voids what was issued in the very second of a revocation: a token issued after one is later.
             long issuedAt = Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1);

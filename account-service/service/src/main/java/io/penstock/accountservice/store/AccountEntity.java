@@ -33,6 +33,13 @@ public class AccountEntity {
 
     public long revision;
     public long signedRevision;
+
+    /**
+     * The last revision that was signed with tenant-held keys and the callout; null if the account never had either.
+     * Release 0.3.0 signs without them and leaves this behind.
+     */
+    public Long identitiesRevision;
+
     public long signedGeneration;
     public long syncedRevision;
     public long observedGeneration;
@@ -59,5 +66,10 @@ public class AccountEntity {
             return SyncState.SYNCED;
         }
         return lastError == null ? SyncState.SYNCING : SyncState.FAILED;
+    }
+
+    /** Call it when the account gets a tenant-held key or a callout. */
+    public void trackIdentities() {
+        identitiesRevision = signedRevision;
     }
 }

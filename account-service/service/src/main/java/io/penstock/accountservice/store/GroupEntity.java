@@ -31,5 +31,18 @@ public class GroupEntity {
     /** Made by this service for its own use; not shown to tenants. */
     public boolean internal;
 
+    /** The public key whose seed the tenant holds; null if this service holds the group's keys. */
+    public String tenantKey;
+
+    /** Also set in an active group, when an older database had forgotten the removal. */
+    public boolean tenantKeyRemoved;
+
+    /** Whether users carry their own permissions in place of the template. Only for a tenant-held key. */
+    public boolean unscoped;
+
     public Instant createdAt;
+
+    public boolean hasLiveTenantKey() {
+        return tenantKey != null && !tenantKeyRemoved && state == GroupState.ACTIVE;
+    }
 }

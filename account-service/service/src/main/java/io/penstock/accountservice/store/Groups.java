@@ -4,8 +4,10 @@ import io.quarkus.hibernate.orm.panache.PanacheRepository;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Signing-key groups and their key versions in the database. */
 @ApplicationScoped
@@ -54,5 +56,26 @@ public class Groups implements PanacheRepository<GroupEntity> {
                 .setParameter("retiring", KeyState.RETIRING)
                 .setParameter("now", now)
                 .getResultList();
+    }
+
+    /** The account's tenant-held keys that are not removed. */
+    public List<String> tenantKeys(String accountId) {
+        return allOf(accountId).stream()
+                .filter(GroupEntity::hasLiveTenantKey)
+                .map(group -> group.tenantKey)
+                .toList();
+    }
+
+    public List<GroupEntity> withRemovedTenantKey() {
+        return list(
+                "tenantKey is not null and (tenantKeyRemoved = true or state = ?1) order by id", GroupState.REMOVED);
+    }
+
+    /** Those of the public keys that this service made for a group. */
+    public Set<String> serviceHeld(Collection<String> publicKeys) {
+        return Set.copyOf(
+                entities.createQuery("select publicKey from KeyVersionEntity where publicKey in :keys", String.class)
+                        .setParameter("keys", publicKeys)
+                        .getResultList());
     }
 }

@@ -150,6 +150,9 @@ public class AccountSync {
         if (account.jwt == null || account.signedRevision != account.revision) {
             sign(account, builder.build(account));
             account.signedGeneration = account.generation;
+            if (account.identitiesRevision != null) {
+                account.identitiesRevision = account.signedRevision;
+            }
         } else if (!operator.activeKey().equals(account.signedBy)) {
             // The stored claims are signed as they are, since building them again can fail.
             account.revision++;

@@ -39,6 +39,11 @@ final class NodeReplies {
         return id.isTextual() ? id.asText() : null;
     }
 
+    /** Whether an identity reply says that the node confines the users of tenant-held keys. */
+    boolean supportsTenantKeys(byte[] body) {
+        return parse(body).path("confines_tenants").asBoolean();
+    }
+
     /** The figures in a {@code STATSZ} reply. A node without JetStream has zeros. */
     Optional<NodeCapacity> capacity(byte[] body) {
         JsonNode reply = parse(body);

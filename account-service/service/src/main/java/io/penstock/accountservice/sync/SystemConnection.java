@@ -171,6 +171,26 @@ public final class SystemConnection implements NodeClaims {
         nodes = Set.copyOf(found);
     }
 
+    /** Whether all nodes confine the users of tenant-held keys; empty if that is unknown, because some do not answer. */
+    Optional<Boolean> supportsTenantKeys() {
+        if (!isConnected()) {
+            return Optional.empty();
+        }
+        int known = nodes.size();
+        refreshNodes();
+        int expected = Math.max(known, nodes.size());
+        List<byte[]> answers = gather(
+                open(),
+                "$SYS.REQ.SERVER.PING.IDZ",
+                ownNodes,
+                _ -> true,
+                expected,
+                config.sync().pushTimeout());
+        return answers.size() < expected
+                ? Optional.empty()
+                : Optional.of(answers.stream().allMatch(replies::supportsTenantKeys));
+    }
+
     /** The figures of the nodes that answer, sorted by name. */
     public List<NodeCapacity> capacities() {
         return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, _ -> true, Integer.MAX_VALUE, PING_LIMIT)
