@@ -1,5 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import { managedCallout, startService, tokenUser } from '../support/identities/callout.ts';
+import { expectEcho, logIn, PER_USER, registerKey, signedUser, untilSynced } from '../support/identities/signer.ts';
+import { tokenIssuer } from '../support/identities/token-issuer.ts';
 import { store } from '../support/nats.ts';
 import { signIn } from '../support/person.ts';
 import { addresses, region } from '../support/stack.ts';
@@ -12,6 +15,8 @@ test.describe.configure({ mode: 'serial' });
 
 let stack: BackedUpStack;
 let owner: Tenant;
+let callout: Awaited<ReturnType<typeof managedCallout>>;
+let ownKey: Awaited<ReturnType<typeof registerKey>>;
 
 const path = (rest = '') => `/accounts/${owner.account}${rest}`;
 const until = (rest: string, expected: Record<string, unknown>) =>
@@ -33,6 +38,8 @@ test.beforeAll(async ({ browser }) => {
   await owner.must('consumer', 'next', 'ORDERS', 'reader');
   await owner.call('POST', path('/streams/ORDERS/actions/mirror'), { region: 'west' });
   await untilStored('ORDERS_WEST', 2);
+  callout = await managedCallout(owner);
+  ownKey = await registerKey(owner, PER_USER);
 });
 
 test.afterAll(() => stack.remove());
@@ -49,6 +56,28 @@ test('a destroyed service is restored with its logins, credentials, messages and
   expect(await signIn(page, owner.who)).toBe(owner.account);
   expect(await contents(owner)).toEqual(before);
   expect(await owner.must('consumer', 'next', 'ORDERS', 'reader', '--raw')).toContain('second');
+});
+
+test('the restored service keeps tenant-held keys, the auth callout and its sentinel', async () => {
+  expect(await owner.call('GET', callout.path)).toMatchObject({
+    sentinel_jwt: callout.sentinel,
+    xkey: callout.xkey.getPublicKey(),
+    target_account_ids: [owner.account],
+  });
+  expect(await owner.call('GET', `/signing-key-groups/${ownKey.group}`)).toMatchObject({ key_holder: 'tenant' });
+  // A change makes account-service sign the claims again, from its restored database.
+  for (const account of [owner.account, callout.accountId]) {
+    await owner.call('PATCH', `/accounts/${account}`, { limits: { subscriptions: 500 } });
+    await untilSynced(owner, account);
+  }
+  const issuer = await tokenIssuer();
+  const service = await startService(callout, issuer.url);
+  for (const user of [signedUser(ownKey, 'alice'), tokenUser(callout, issuer.token('alice'))]) {
+    const client = await logIn(user);
+    await expectEcho(client, 'alice');
+    await client.close();
+  }
+  await service.stop();
 });
 
 test('a mirror takes over from a killed region, and keeps the subjects when the region returns', async () => {

@@ -84,3 +84,19 @@ export function region(act: 'kill' | 'isolate' | 'start', name: string): void {
   execFileSync(penstock, ['region', act, name, '--home', home()], { stdio: 'inherit' });
   lost[act === 'start' ? 'delete' : 'add'](name);
 }
+
+/** Runs `work` while the control plane, account-service and billing are stopped by SIGSTOP, which saves their restart. */
+export async function withoutServices(work: () => Promise<void>): Promise<void> {
+  const { services } = status();
+  const pids = ['control-plane', 'account-service', 'billing'].map((name) => {
+    const pid = services.find((service) => service.name === name)?.pid;
+    if (!pid) throw new Error(`${name} does not run`);
+    return pid;
+  });
+  try {
+    for (const pid of pids) process.kill(pid, 'SIGSTOP');
+    await work();
+  } finally {
+    for (const pid of pids) process.kill(pid, 'SIGCONT');
+  }
+}

@@ -38,6 +38,11 @@ export class Tenant {
     return read<T>(answer);
   }
 
+  async delete(path: string): Promise<void> {
+    const headers = { 'X-CSRF-Token': this.csrf, Origin: addresses().console, 'If-Match': '*' };
+    await expect(await this.page.request.delete(`${addresses().api}${path}`, { headers })).toBeOK();
+  }
+
   async renewCsrfToken(): Promise<void> {
     this.csrf = (await this.call<{ csrf_token: string }>('GET', '/me')).csrf_token;
   }

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAccount, createOperator, createUser, type KeyPair } from '@nats-io/nkeys';
 import { expect, test } from '@playwright/test';
+import { Key, UNLIMITED } from '../support/identities/keys.ts';
 import { freePorts } from '../support/ports.ts';
 import { root } from '../support/stack.ts';
 
@@ -58,39 +58,25 @@ function shell(script: string): string {
   return execFileSync('bash', ['-ec', script], { cwd, env, encoding: 'utf8' });
 }
 
-function jwt(issuer: KeyPair, subject: KeyPair, nats: object): string {
-  const claims = { iat: 1, iss: issuer.getPublicKey(), sub: subject.getPublicKey(), nats: { ...nats, version: 2 } };
-  const signed = [{ typ: 'JWT', alg: 'ed25519-nkey' }, claims]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
-    .join('.');
-  return `${signed}.${Buffer.from(issuer.sign(Buffer.from(signed))).toString('base64url')}`;
-}
-
 test.beforeEach(async () => {
   cwd = mkdtempSync(join(tmpdir(), 'penstock-examples-'));
   symlinkSync(join(root, 'tests/e2e/node_modules'), join(cwd, 'node_modules'));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-  const [operator, system, account, user] = [createOperator(), createAccount(), createAccount(), createUser()];
-  const unlimited = { subs: -1, data: -1, payload: -1 };
-  const limits = { ...unlimited, conn: -1, disk_storage: -1, streams: -1, consumer: -1 };
+  const [operator, system, account] = [new Key('Operator'), new Key('Account'), new Key('Account')];
+  const limits = { ...UNLIMITED, conn: -1, disk_storage: -1, streams: -1, consumer: -1 };
   writeFileSync(
     join(cwd, 'node.conf'),
     `listen: "${address}"
     jetstream { store_dir: store }
-    operator: ${jwt(operator, operator, { type: 'operator' })}
-    system_account: ${system.getPublicKey()}
+    operator: ${operator.issue(operator, {})}
+    system_account: ${system.publicKey}
     resolver: MEMORY
     resolver_preload {
-      ${system.getPublicKey()}: ${jwt(operator, system, { type: 'account', limits: unlimited })}
-      ${account.getPublicKey()}: ${jwt(operator, account, { type: 'account', limits })}
+      ${system.publicKey}: ${operator.issue(system, { limits: UNLIMITED })}
+      ${account.publicKey}: ${operator.issue(account, { limits })}
     }`,
   );
-  const block = (name: string, text: string) => `-----BEGIN ${name}-----\n${text}\n------END ${name}------\n\n`;
-  writeFileSync(
-    join(cwd, 'user.creds'),
-    block('NATS USER JWT', jwt(account, user, { type: 'user', ...unlimited })) +
-      block('USER NKEY SEED', Buffer.from(user.getSeed()).toString()),
-  );
+  writeFileSync(join(cwd, 'user.creds'), account.creds());
   env = {
     ...process.env,
     NATS_CONTEXT: '',

@@ -1,9 +1,11 @@
 import { execFile, spawn } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from '@playwright/test';
+import { exampleService } from '../support/identities/callout.ts';
+import { AUDIENCE, tokenIssuer } from '../support/identities/token-issuer.ts';
 import { addresses, root } from '../support/stack.ts';
 import { apiTenant, type Tenant } from '../support/tenants.ts';
 
@@ -71,6 +73,8 @@ test.beforeAll(async ({ browser }) => {
   });
   writeFileSync(join(work, 'penstock'), `#!/bin/sh\nexec '${join(root, 'penstock')}' "$@"\n`, { mode: 0o755 });
   copyFileSync(join(root, 'docs/examples/python/schemas.py'), join(work, 'schemas.py'));
+  symlinkSync(exampleService(), join(work, 'callout'));
+  const issuer = await tokenIssuer();
   env = {
     ...process.env,
     NATS_CONTEXT: '',
@@ -81,6 +85,9 @@ test.beforeAll(async ({ browser }) => {
     PENSTOCK_ENDPOINT: addresses().console,
     PENSTOCK_TOKEN: secret,
     ACCOUNT: reader.account,
+    OIDC_ISSUER: issuer.url,
+    OIDC_AUDIENCE: AUDIENCE,
+    TOKEN: issuer.token('alice'),
     OLD_URL: await oldServer(),
   };
   await run(`export NATS_URL=$OLD_URL NATS_CREDS=
