@@ -7,6 +7,7 @@ run_bench() {
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
   if [ "${1:-}" = restarts ]; then shift; bench_restarts "$@"; return; fi
+  if [ "${1:-}" = identities ]; then shift; bench_identities "$@"; return; fi
   if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; bench_connectors "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
@@ -94,6 +95,23 @@ bench_restarts() {
   . "$ROOT/scripts/suites.sh"
   install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
+}
+
+# Logins by a tenant-held key and by auth callout while the services are stopped, on a stack of its own.
+bench_identities() {
+  local users=10000 usage="usage: ./penstock bench identities [--users N], with N from 10 to 99999"
+  case $#:${1:-} in
+    0:) ;;
+    1:--users=*) users=${1#*=} ;;
+    2:--users) users=$2 ;;
+    1:-h | 1:--help) say "$usage"; return ;;
+    *) die "$usage" ;;
+  esac
+  [[ $users =~ ^[1-9][0-9]{1,4}$ ]] || die "$usage"
+  . "$ROOT/scripts/suites.sh"
+  need_go; install_browser; install_clients; build_all
+  ulimit -n "$(ulimit -Hn)"
+  (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_USERS=$users npx playwright test -c bench identities.bench)
 }
 
 # One stack of three nodes, grown to each number of accounts in turn. A home that is named is kept, and a later run continues on it.
