@@ -15,7 +15,7 @@ public sealed interface AuthResult {
      * @param error text inside the quotes of {@code -ERR}
      * @param detail for the server's log and for {@code callout}; never sent to the client
      * @param callout the account of the auth callout that is told of the refusal, or null
-     * @param known the user, if its account issued the JWT; else null
+     * @param known the user, if its account is told of the refusal; else null
      */
     record Rejected(String error, ClosedReason reason, String detail, Account callout, KnownUser known)
             implements AuthResult {
@@ -38,8 +38,8 @@ public sealed interface AuthResult {
         }
     }
 
-    /** A user whose JWT was signed by a key of its account. */
-    record KnownUser(Account account, String key, String name) {}
+    /** A refused user that an account may see. Key and name are empty if the client may be a stranger. */
+    record KnownUser(Account account, String key, String name, String issuer, LoginMethod method) {}
 
     String VIOLATION = "Authorization Violation";
 

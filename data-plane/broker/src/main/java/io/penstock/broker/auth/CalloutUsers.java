@@ -7,9 +7,7 @@ import io.penstock.broker.Identity;
 import io.penstock.broker.LeafNodes;
 import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.permission.Permissions;
-import io.penstock.broker.permission.SubjectPermission;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The identities and permissions of users that have to do with a callout, in both modes. */
 final class CalloutUsers {
@@ -21,15 +19,17 @@ final class CalloutUsers {
     /** A user of the service's account that bypassed the callout: it may answer requests, but not make them. */
     static AuthResult.Accepted bypassing(AuthResult.Accepted user) {
         return new AuthResult.Accepted(
-                user.account(), user.identity(), deny(user.permissions(), REQUESTS, List.of()), user.limits());
+                user.account(), user.identity(), user.permissions().denying(REQUESTS, List.of()), user.limits());
     }
 
     /** A user that a callout admitted. In the service's own account it must not see the logins of others. */
     static AuthResult.Accepted admitted(AuthResult.Accepted user, Identity.Grant grant, String claimedName) {
         Identity signed = user.identity();
         String name = grant.user().registered().name();
+        // What a tenant's client gave as its name may be a token, or the key of the sentinel that all clients share.
+        String fallback = signed.tenantSigned() ? signed.user() : claimedName;
         Identity identity = new Identity(
-                name.isEmpty() ? claimedName : name,
+                name.isEmpty() ? fallback : name,
                 null,
                 null,
                 user.account().name(),
@@ -39,9 +39,10 @@ final class CalloutUsers {
                 signed.expiryError(),
                 signed.management(),
                 false,
-                grant);
+                grant,
+                signed.tenantSigned());
         Permissions permissions = user.account().name().equals(grant.account())
-                ? deny(user.permissions(), REQUESTS_AND_ANSWERS, REQUESTS_AND_ANSWERS)
+                ? user.permissions().denying(REQUESTS_AND_ANSWERS, REQUESTS_AND_ANSWERS)
                 : user.permissions();
         return new AuthResult.Accepted(user.account(), identity, permissions, user.limits());
     }
@@ -52,17 +53,5 @@ final class CalloutUsers {
                 .map(LeafNodes.Link::connection)
                 .filter(link -> link.identity().grant() != null)
                 .toList();
-    }
-
-    private static Permissions deny(Permissions own, List<String> publish, List<String> subscribe) {
-        Permissions denied =
-                new Permissions(deny(own.publish(), publish), deny(own.subscribe(), subscribe), own.responses());
-        return own.isDevice() ? denied.forDevice() : denied;
-    }
-
-    private static SubjectPermission deny(SubjectPermission own, List<String> more) {
-        return new SubjectPermission(
-                own.allow(),
-                Stream.concat(own.deny().stream(), more.stream()).distinct().toList());
     }
 }

@@ -7,11 +7,13 @@ import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
+import io.penstock.broker.auth.login.Rechecks;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.ClaimsListener;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Holds live connections to what their account says now: a user that has been revoked, or whose signing key is gone, is
@@ -32,6 +37,9 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     /** Far longer than claims take from their date to being in force. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    /** The pause between two slices lets the event loops serve others while thousands of users are closed. */
+    private static final long SLICE_PAUSE_MILLIS = 2;
+
     private final Broker broker;
     private final AccountDirectory accounts;
     private final UserVerifier verifier;
@@ -39,6 +47,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     private final OperatorCallout callout;
     private final InstantSource clock;
     private final Executor executor;
+    private final Rechecks<Connection> rechecks;
 
     /** The accounts whose claims have a callout. */
     private final Set<String> withCallout = ConcurrentHashMap.newKeySet();
@@ -50,7 +59,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             VerifiedTokens tokens,
             OperatorCallout callout,
             InstantSource clock,
-            Executor executor) {
+            ScheduledExecutorService executor) {
         this.broker = broker;
         this.accounts = accounts;
         this.callout = callout;
@@ -58,19 +67,26 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         this.tokens = tokens;
         this.clock = clock;
         this.executor = executor;
+        this.rechecks = new Rechecks<>(this::recheckNow, slice -> {
+            var _ = executor.schedule(slice, SLICE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        });
     }
 
     @Override
     public void applied(LoadedAccount account, boolean first) {
-        for (Connection connection : List.copyOf(account.account().connections())) {
-            recheck(connection, account);
-        }
+        rechecks.add(account.key(), account.account().connections());
         boolean had = account.claims().authorization().isEnabled()
                 ? !withCallout.add(account.key())
                 : withCallout.remove(account.key());
         if (had) {
-            broker.connections().forEach(connection -> recheckPlacedBy(account, connection));
-            CalloutUsers.leafLinks(broker).forEach(link -> recheckPlacedBy(account, link));
+            recheckPlacedBy(account.key());
+        }
+    }
+
+    /** Closes the users that a deleted account's callout placed in other accounts. */
+    void removed(Account account) {
+        if (withCallout.remove(account.name())) {
+            executor.execute(() -> recheckPlacedBy(account.name()));
         }
     }
 
@@ -86,15 +102,23 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         }
     }
 
-    /** Checks a user that the callout of {@code home} placed in another account. */
-    private void recheckPlacedBy(LoadedAccount home, Connection connection) {
-        Identity.Grant grant = connection.identity().grant();
+    /** Checks the users that the callout of {@code home} admitted, in whichever account they are. */
+    private void recheckPlacedBy(String home) {
+        List<Connection> placed = Stream.concat(broker.connections().stream(), CalloutUsers.leafLinks(broker).stream())
+                .filter(connection -> {
+                    Identity.Grant grant = connection.identity().grant();
+                    return grant != null && grant.account().equals(home);
+                })
+                .toList();
+        rechecks.add(home, placed);
+    }
+
+    /** Newer claims may have come into force while the connection waited for its slice. */
+    private void recheckNow(Connection connection) {
         Account bound = connection.account();
-        if (grant != null && bound != null && grant.account().equals(home.key()) && bound != home.account()) {
-            LoadedAccount target = accounts.find(bound.name());
-            if (target != null) {
-                recheck(connection, target);
-            }
+        LoadedAccount account = bound == null ? null : accounts.find(bound.name());
+        if (account != null) {
+            recheck(connection, account);
         }
     }
 
@@ -132,12 +156,23 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         }
         UserClaims user = identity.jwt() == null
                 ? accounts.devices().userOf(connection.request().password())
-                : accounts.devices().current(tokens.decode(identity.jwt()));
+                : current(identity, account);
         if (OperatorCallout.isSentinel(user, account.claims())) {
             throw new RefusedException("the user needs the callout");
         }
         return OperatorCallout.direct(
                 verifier.admit(user, identity.jwt(), account, null, connection.info(), now), account.claims());
+    }
+
+    private UserClaims current(Identity identity, LoadedAccount account)
+            throws RefusedException, InvalidTokenException, ClaimsException {
+        if (!account.claims().maySignUsers(identity.issuerKey())) {
+            throw new RefusedException("the signing key has been removed");
+        }
+        UserClaims user = tokens.reread(identity.jwt());
+        return TenantKeys.isTenantHeld(account.claims(), user.issuer())
+                ? user
+                : accounts.devices().current(user);
     }
 
     private void recheck(Connection connection, LoadedAccount account) {
@@ -150,6 +185,14 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         Instant now = clock.instant();
         if (account.isExpired(now)) {
             connection.close(ClosedReason.AUTHENTICATION_EXPIRED, Identity.ACCOUNT_EXPIRED);
+            return;
+        }
+        String suspension = identity.grant() == null
+                ? null
+                : OperatorCallout.suspension(accounts.find(identity.grant().account()));
+        if (suspension != null) {
+            // With this prefix nats.go reports the error and reconnects.
+            connection.close(ClosedReason.ACCOUNT_SUSPENDED, "Permissions Violation: " + suspension);
             return;
         }
         try {

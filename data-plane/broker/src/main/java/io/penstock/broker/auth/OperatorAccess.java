@@ -111,6 +111,8 @@ final class OperatorAccess extends AccessControl {
         directory.addListener(live);
         directory.devices().addListener(live::deviceChanged);
         var _ = workers.claims().scheduleWithFixedDelay(directory.devices()::removeExpired, 1, 1, TimeUnit.MINUTES);
+        broker.accounts().onRemoved(live::removed);
+        broker.accounts().onRemoved(authenticator::removed);
         broker.addEvents(live);
         broker.setAuthenticator(authenticator);
     }

@@ -1,19 +1,23 @@
 package io.penstock.broker.auth;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.Authenticator;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.LoginMethod;
 import io.penstock.broker.auth.login.ClaimedAccount;
 import io.penstock.broker.auth.login.LoginQueue;
+import io.penstock.broker.auth.login.TenantKeyIndex;
 import io.penstock.broker.callout.Login;
 import io.penstock.broker.ratelimit.ConnectDecision;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.ValidationResults;
 import java.time.InstantSource;
@@ -24,9 +28,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Authenticates user JWTs against accounts signed by a trusted operator. Safe from any thread. */
 final class OperatorAuthenticator implements Authenticator {
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorAuthenticator.class);
     private static final String TOO_MANY_LOGINS = "Connect Rate Exceeded: too many logins of this account are waiting";
 
     private final AccountDirectory accounts;
@@ -37,6 +44,7 @@ final class OperatorAuthenticator implements Authenticator {
     private volatile String defaultSentinel;
     private final InstantSource clock;
     private final LoginQueue logins;
+    private final TenantKeyIndex tenantKeys = new TenantKeyIndex();
     private final LongAdder pinnedFailures = new LongAdder();
 
     /** @param executor where signatures are verified, away from the event loops */
@@ -53,6 +61,7 @@ final class OperatorAuthenticator implements Authenticator {
         this.verifier = verifier;
         this.tokens = tokens;
         this.callout = callout;
+        accounts.addListener((account, _) -> tenantKeys.update(account.claims()));
         this.pinned = Set.copyOf(pinned);
         this.defaultSentinel = sentinel;
         this.clock = clock;
@@ -80,6 +89,10 @@ final class OperatorAuthenticator implements Authenticator {
         defaultSentinel = nextSentinel;
     }
 
+    void removed(Account account) {
+        tenantKeys.remove(account.name());
+    }
+
     long pinnedFailures() {
         return pinnedFailures.sum();
     }
@@ -92,16 +105,30 @@ final class OperatorAuthenticator implements Authenticator {
         }
         // Wrong passwords take no turn of any account.
         String ofDevice = connection.type().isMqtt() ? accounts.devices().accountOf(request.password()) : null;
+        boolean sentinelAsUser = connection.type().isMqtt()
+                && ofDevice == null
+                && !ClaimedAccount.of(request.user()).isEmpty()
+                && ClaimedAccount.of(request.jwt()).isEmpty();
+        ConnectRequest login = sentinelAsUser ? withUserAsJwt(request) : request;
+        Source source = ofDevice != null ? Source.SHORT_PASSWORD : sentinelAsUser ? Source.MQTT_USER_NAME : Source.JWT;
         inTurn(
-                ofDevice == null ? ClaimedAccount.of(request.jwt()) : ofDevice,
-                () -> begin(request, ofDevice != null, connection, answer),
+                ofDevice == null ? ClaimedAccount.of(login.jwt()) : ofDevice,
+                login,
+                () -> begin(login, source, connection, answer),
                 answer);
     }
 
-    private void inTurn(String account, Runnable check, Consumer<AuthResult> answer) {
+    /** MQTT has only two fields, so the user name may carry a sentinel and the password the client's own token. */
+    private static ConnectRequest withUserAsJwt(ConnectRequest mqtt) {
+        return ConnectRequest.mqtt(mqtt.name(), mqtt.version(), null, null)
+                .withDefaults(mqtt.user().strip(), null, mqtt.password(), mqtt.token());
+    }
+
+    private void inTurn(String account, ConnectRequest request, Runnable check, Consumer<AuthResult> answer) {
         try {
             logins.add(
                     account,
+                    Login.bytesOf(request),
                     check,
                     () -> answer.accept(new AuthResult.Rejected(
                             TOO_MANY_LOGINS, ClosedReason.CONNECT_RATE_EXCEEDED, TOO_MANY_LOGINS)));
@@ -110,11 +137,11 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private void begin(
-            ConnectRequest request, boolean shortPassword, ConnectionInfo connection, Consumer<AuthResult> answer) {
+    private void begin(ConnectRequest request, Source source, ConnectionInfo connection, Consumer<AuthResult> answer) {
         try {
-            Token token =
-                    shortPassword ? new Token(null, accounts.devices().userOf(request.password())) : decode(request);
+            Token token = source == Source.SHORT_PASSWORD
+                    ? new Token(null, accounts.devices().userOf(request.password()), source)
+                    : decode(request, source);
             ValidationResults validity = token.claims().validate(clock.instant());
             if (validity.isBlocking(true)) {
                 refuseInvalid(token.claims(), validity, answer);
@@ -125,14 +152,13 @@ final class OperatorAuthenticator implements Authenticator {
                     accounts.lookupForLogin(token.claims().account());
             Executor executor = lookup.isDone()
                     ? Runnable::run
-                    : rest -> inTurn(token.claims().account(), rest, answer);
+                    : rest -> inTurn(token.claims().account(), request, rest, answer);
             var _ = lookup.whenCompleteAsync(
                     (account, failure) -> {
                         if (failure == null) {
                             finish(token, account, request, connection, answer);
                         } else {
-                            answer.accept(AuthResult.violation("account "
-                                    + token.claims().account() + " cannot be used: " + failure.getMessage()));
+                            answer.accept(unknownAccount(token.claims(), failure));
                         }
                     },
                     executor);
@@ -146,8 +172,35 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
+    private AuthResult.Rejected unknownAccount(UserClaims user, Throwable failure) {
+        LoadedAccount meant = accounts.find(tenantKeys.accountOf(user.issuer()));
+        if (meant == null) {
+            return AuthResult.violation("account " + user.account() + " cannot be used: " + failure.getMessage());
+        }
+        return anonymous(
+                meant,
+                user,
+                user.issuerAccount().isEmpty()
+                        ? OperatorCallout.noIssuerAccount(user.issuer(), meant.key())
+                        : "A user JWT signed by " + user.issuer() + " has a wrong issuer_account; set it to "
+                                + meant.key());
+    }
+
+    /** A refusal that the account sees without a user, because the client may be a stranger. */
+    private static AuthResult.Rejected anonymous(LoadedAccount account, UserClaims user, String reason) {
+        return AuthResult.violation(reason)
+                .of(new AuthResult.KnownUser(account.account(), "", "", user.issuer(), LoginMethod.TENANT_KEY));
+    }
+
+    /** Where a login's user came from. */
+    private enum Source {
+        JWT,
+        SHORT_PASSWORD,
+        MQTT_USER_NAME
+    }
+
     /** @param jwt null for a device that gave its short password */
-    private record Token(String jwt, UserClaims claims) {}
+    private record Token(String jwt, UserClaims claims, Source source) {}
 
     private static final class ProxyRequiredException extends RefusedException {
         private static final long serialVersionUID = 1L;
@@ -157,12 +210,12 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private Token decode(ConnectRequest request) throws RefusedException, ClaimsException {
-        Token token = token(request);
+    private Token decode(ConnectRequest request, Source source) throws RefusedException {
+        Token token = token(request, source);
         if (token.claims().limits().proxyRequired()) {
             throw new ProxyRequiredException("user " + token.claims().subject() + " must come through a trusted proxy");
         }
-        return new Token(token.jwt(), accounts.devices().current(token.claims()));
+        return token;
     }
 
     /** A JWT whose only fault is its time is reported to its account. */
@@ -179,20 +232,32 @@ final class OperatorAuthenticator implements Authenticator {
     }
 
     /** Anybody can name an account in a JWT, so only JWTs that the account issued count as its users'. */
-    private static AuthResult.Rejected attributed(
-            AuthResult.Rejected rejected, UserClaims user, LoadedAccount account) {
+    private AuthResult.Rejected attributed(AuthResult.Rejected rejected, UserClaims user, LoadedAccount account) {
+        if (!account.claims().maySignUsers(user.issuer()) && tenantKeys.usesTenantKeys(account.key())) {
+            return anonymous(
+                    account,
+                    user,
+                    "A user JWT is signed by " + user.issuer() + ", which is no signing key of account "
+                            + account.key());
+        }
         if (!account.claims().maySignUsers(user.issuer()) || UserVerifier.isManagement(user, account.claims())) {
             return rejected;
         }
         return rejected.of(new AuthResult.KnownUser(
-                account.account(), user.subject(), user.registered().name()));
+                account.account(),
+                user.subject(),
+                user.registered().name(),
+                user.issuer(),
+                TenantKeys.isTenantHeld(account.claims(), user.issuer())
+                        ? LoginMethod.TENANT_KEY
+                        : LoginMethod.CREDENTIAL));
     }
 
-    private Token token(ConnectRequest request) throws RefusedException {
+    private Token token(ConnectRequest request, Source source) throws RefusedException {
         String failure = "authentication requires a user JWT";
         if (request.jwt() != null && !request.jwt().isEmpty()) {
             try {
-                return new Token(request.jwt(), tokens.decode(request.jwt()));
+                return new Token(request.jwt(), tokens.decode(request.jwt()), source);
             } catch (InvalidTokenException e) {
                 failure = "user JWT is not valid: " + e.getMessage();
             }
@@ -202,7 +267,7 @@ final class OperatorAuthenticator implements Authenticator {
             throw new RefusedException(failure);
         }
         try {
-            return new Token(sentinel, tokens.decode(sentinel));
+            return new Token(sentinel, tokens.decode(sentinel), source);
         } catch (InvalidTokenException e) {
             throw new RefusedException("default_sentinel is not a valid user JWT: " + e.getMessage());
         }
@@ -254,15 +319,27 @@ final class OperatorAuthenticator implements Authenticator {
 
     private AuthResult verify(Token token, LoadedAccount account, ConnectRequest request, ConnectionInfo connection) {
         try {
+            UserClaims user = token.claims();
+            if (token.jwt() != null && account.claims().maySignUsers(user.issuer())) {
+                tokens.remember(token.jwt(), user);
+            }
+            // User names are logged, so they must not hold a JWT that admits by itself.
+            if (token.source() == Source.MQTT_USER_NAME && !OperatorCallout.isSentinel(user, account.claims())) {
+                throw new RefusedException("user " + user.subject() + " must send its JWT as the MQTT password");
+            }
             ConnectDecision.Refused refused = refuseEarly(token.claims(), account);
             if (refused != null) {
                 return new AuthResult.Rejected(refused.error(), ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
             }
-            return verifier.admit(token.claims(), token.jwt(), account, request, connection, clock.instant());
+            if (token.jwt() != null && !TenantKeys.isTenantHeld(account.claims(), user.issuer())) {
+                user = accounts.devices().current(user);
+            }
+            return verifier.admit(user, token.jwt(), account, request, connection, clock.instant());
         } catch (RefusedException e) {
             return attributed(AuthResult.violation(e.getMessage()), token.claims(), account);
-        } catch (RuntimeException e) {
-            return AuthResult.violation("authentication failed: " + e);
+        } catch (ClaimsException | RuntimeException e) {
+            LOG.debug("a login to account {} failed", account.key(), e);
+            return AuthResult.violation("authentication failed: the server could not process the user JWT");
         }
     }
 }

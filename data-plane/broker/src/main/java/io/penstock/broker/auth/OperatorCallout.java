@@ -1,8 +1,10 @@
 package io.penstock.broker.auth;
 
 import io.penstock.broker.AuthResult;
+import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
+import io.penstock.broker.LoginMethod;
 import io.penstock.broker.callout.CalloutException;
 import io.penstock.broker.callout.CalloutService;
 import io.penstock.broker.callout.Callouts;
@@ -10,14 +12,17 @@ import io.penstock.broker.callout.Login;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Auth callout in operator mode. A user of an account with {@code authorization} is a sentinel: it only leads to the
@@ -37,8 +42,10 @@ final class OperatorCallout {
     }
 
     static boolean isSentinel(UserClaims user, AccountClaims account) {
+        // A tenant-held key can sign a bearer JWT for any user key, also the service's.
         return account.authorization().isEnabled()
-                && !account.authorization().authUsers().contains(user.subject())
+                && (!account.authorization().authUsers().contains(user.subject())
+                        || TenantKeys.isTenantHeld(account, user.issuer()))
                 && !UserVerifier.isManagement(user, account);
     }
 
@@ -54,6 +61,12 @@ final class OperatorCallout {
             Login login,
             Predicate<String> pinned,
             Consumer<AuthResult> answer) {
+        String suspension = suspension(home);
+        if (suspension != null) {
+            answer.accept(
+                    new AuthResult.Rejected(suspension, ClosedReason.ACCOUNT_SUSPENDED, suspension, home.account()));
+            return;
+        }
         AccountClaims claims = home.claims();
         CalloutService service = new CalloutService(
                 home.account(),
@@ -67,10 +80,41 @@ final class OperatorCallout {
                 answer);
     }
 
+    /** The error for the clients of a suspended callout account; null for any other account, or none. */
+    static String suspension(LoadedAccount home) {
+        return home != null && home.account().restriction().stopsAll()
+                ? ClosedReason.ACCOUNT_SUSPENDED.text() + ": "
+                        + home.account().restriction().reason()
+                : null;
+    }
+
+    static String noIssuerAccount(String issuer, String account) {
+        return "A user JWT signed by " + issuer + " has no issuer_account; set it to " + account;
+    }
+
+    private void requireIssuerAccount(Identity.Grant grant) throws RefusedException {
+        LoadedAccount home = accounts.find(grant.account());
+        if (home == null || !grant.user().issuerAccount().isEmpty()) {
+            return;
+        }
+        String issuer = grant.user().issuer();
+        LoadedAccount meant = Stream.concat(
+                        home.claims().authorization().allowedAccounts().stream(), Stream.of(home.key()))
+                .map(accounts::find)
+                .filter(Objects::nonNull)
+                .filter(account -> TenantKeys.isTenantHeld(account.claims(), issuer))
+                .findFirst()
+                .orElse(null);
+        if (meant != null) {
+            throw new RefusedException(noIssuerAccount(issuer, meant.key()));
+        }
+    }
+
     private CompletionStage<AuthResult.Accepted> place(Identity.Grant grant, Login login, Predicate<String> pinned)
             throws CalloutException {
         String key = grant.user().account();
         try {
+            requireIssuerAccount(grant);
             requireHonoured(grant);
         } catch (RefusedException e) {
             throw new CalloutException(e.getMessage());
@@ -85,7 +129,15 @@ final class OperatorCallout {
                 }
                 return admit(grant, target, login.user(), login.connection(), clock.instant());
             } catch (RefusedException e) {
-                throw new CompletionException(new CalloutException(e.getMessage()));
+                AuthResult.KnownUser user = failure == null
+                        ? new AuthResult.KnownUser(
+                                target.account(),
+                                grant.user().subject(),
+                                grant.user().registered().name(),
+                                grant.user().issuer(),
+                                LoginMethod.CALLOUT)
+                        : null;
+                throw new CompletionException(new CalloutException(e.getMessage(), user));
             }
         });
     }

@@ -6,6 +6,8 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.auth.login.FairShares;
+import io.penstock.broker.auth.login.LoginQueue;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.memory.MemoryShare;
 import io.penstock.claims.Claims;
@@ -19,7 +21,6 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The callouts of a node. Signing and verifying run on threads of their own, on which accounts take turns; no thread
@@ -48,7 +51,14 @@ public final class Callouts implements AutoCloseable {
     /** Heap bytes of a pending callout with its subscription and timer. */
     private static final int PENDING_BYTES = 1024;
 
-    private static final int MAX_REASON_LENGTH = 1024;
+    /** For all accounts of a node together. */
+    static final long MAX_PENDING_BYTES = 64L * 1024 * 1024;
+
+    static final int MAX_REASON_LENGTH = 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Callouts.class);
+    private static final String TOO_MANY = "Too many auth callouts are pending";
+    private static final String NO_SERVICE = "No auth callout service is listening on " + SUBJECT;
     private static final byte[] NO_HEADERS = {};
 
     /** Decides where the user of a verified answer goes. */
@@ -61,8 +71,9 @@ public final class Callouts implements AutoCloseable {
     private final InstantSource clock;
     private final CalloutKeys keys;
     private final ExecutorService threads;
-    private final AccountQueues queues;
-    private final ConcurrentHashMap<String, Integer> pending = new ConcurrentHashMap<>();
+    private final LoginQueue queue;
+    private final FairShares pending = new FairShares(MAX_PENDING);
+    private final FairShares pendingBytes = new FairShares(MAX_PENDING_BYTES);
 
     /** @param serverKey the key of the server's id, or null when the id has none */
     public Callouts(Broker broker, NKeySigner serverKey, InstantSource clock) {
@@ -72,31 +83,53 @@ public final class Callouts implements AutoCloseable {
         this.threads = Executors.newFixedThreadPool(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
                 Thread.ofPlatform().daemon().name("penstock-callout-", 0).factory());
-        this.queues = new AccountQueues(threads);
+        this.queue = new LoginQueue(threads);
     }
 
     /** Asks the service, and answers exactly once within the authentication timeout. */
     public void ask(CalloutService service, Login login, Placement placement, Consumer<AuthResult> answer) {
         Account account = service.account();
-        MemoryShare memory = account.memory().subscriptions();
-        if (pending.merge(account.name(), 1, Integer::sum) > MAX_PENDING || !memory.tryCharge(PENDING_BYTES)) {
-            leave(account);
-            answer.accept(refusal(account, "Too many auth callouts are pending"));
+        if (service.managed() && !account.hasInterest(SUBJECT)) {
+            answer.accept(refusal(account, NO_SERVICE));
+            return;
+        }
+        long bytes = PENDING_BYTES + Login.bytesOf(login.request());
+        if (!enter(service, bytes)) {
+            answer.accept(refusal(account, TOO_MANY));
             return;
         }
         Call call = new Call(service, login, placement, broker.options().authTimeout());
         var _ = call.result
                 .orTimeout(call.timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((accepted, failure) -> {
-                    memory.release(PENDING_BYTES);
-                    leave(account);
-                    answer.accept(failure == null ? accepted : refusal(account, reason(failure)));
+                    leave(account, bytes);
+                    answer.accept(failure == null ? accepted : failed(service, failure));
                 });
-        call.later(call::send, () -> {});
+        call.later(account.name(), bytes, call::send, () -> {});
     }
 
-    private void leave(Account account) {
-        pending.compute(account.name(), (_, count) -> count == 1 ? null : count - 1);
+    private boolean enter(CalloutService service, long bytes) {
+        Account account = service.account();
+        // A waiting login holds one of the node's connections. Tenants' callouts may hold a quarter of them.
+        int connections = broker.options().maxConnections();
+        long places = service.managed() && connections >= 0 ? Math.max(2, connections / 4) : Long.MAX_VALUE;
+        if (!pending.tryTake(account.name(), 1, places)) {
+            return false;
+        }
+        if (pendingBytes.tryTake(account.name(), bytes, MAX_PENDING_BYTES)) {
+            if (account.memory().subscriptions().tryCharge(bytes)) {
+                return true;
+            }
+            pendingBytes.release(account.name(), bytes);
+        }
+        pending.release(account.name(), 1);
+        return false;
+    }
+
+    private void leave(Account account, long bytes) {
+        account.memory().subscriptions().release(bytes);
+        pendingBytes.release(account.name(), bytes);
+        pending.release(account.name(), 1);
     }
 
     /** Refuses a connection and tells the account of the callout why. */
@@ -107,12 +140,20 @@ public final class Callouts implements AutoCloseable {
         return AuthResult.violation(line).reportedTo(account);
     }
 
-    private static String reason(Throwable failure) {
+    private static AuthResult.Rejected failed(CalloutService service, Throwable failure) {
+        Account account = service.account();
         return switch (failure) {
-            case CompletionException wrapped when wrapped.getCause() != null -> reason(wrapped.getCause());
-            case CalloutException refused -> refused.getMessage();
-            case TimeoutException _ -> "Authorization callout response not received in time";
-            default -> "Auth callout failed: " + failure;
+            case CompletionException wrapped when wrapped.getCause() != null -> failed(service, wrapped.getCause());
+            case CalloutException refused ->
+                refusal(account, refused.getMessage()).of(refused.user());
+            case TimeoutException _ ->
+                refusal(account, "Authorization callout response not received in time" + service.xkeyHint());
+            default -> {
+                LOG.debug("an auth callout of account {} failed", account.name(), failure);
+                yield refusal(
+                        account,
+                        "Auth callout failed: " + (service.managed() ? "the server could not process it" : failure));
+            }
         };
     }
 
@@ -143,33 +184,39 @@ public final class Callouts implements AutoCloseable {
         }
 
         /** Runs a step in the account's turn, unless the call has ended by then. */
-        void later(Step step, Runnable cleanup) {
+        void later(String turn, long bytes, Step step, Runnable cleanup) {
             try {
-                queues.execute(service.account().name(), () -> {
-                    try {
-                        if (!result.isDone()) {
-                            step.run();
-                        }
-                    } catch (CalloutException | RuntimeException e) {
-                        result.completeExceptionally(e);
-                    } finally {
-                        cleanup.run();
-                    }
-                });
+                queue.add(turn, bytes, () -> run(step, cleanup), () -> abandon(TOO_MANY, cleanup));
             } catch (RejectedExecutionException _) {
-                cleanup.run();
-                result.completeExceptionally(new CalloutException("The server is stopping"));
+                abandon("The server is stopping", cleanup);
             }
+        }
+
+        private void run(Step step, Runnable cleanup) {
+            try {
+                if (!result.isDone()) {
+                    step.run();
+                }
+            } catch (CalloutException | RuntimeException e) {
+                result.completeExceptionally(e);
+            } finally {
+                cleanup.run();
+            }
+        }
+
+        private void abandon(String reason, Runnable cleanup) {
+            cleanup.run();
+            result.completeExceptionally(new CalloutException(reason));
         }
 
         void send() throws CalloutException {
             NKeySigner signer = keys.signer();
             Box box = service.xkey().isEmpty() ? null : keys.curve().boxWith(service.xkey());
             String xkey = box == null ? null : keys.curve().publicKey();
-            Expectation expected = new Expectation(service, signer.publicKey(), keys.newUserKey(), box);
+            Expectation expected = new Expectation(service, login, signer.publicKey(), keys.newUserKey(), box);
             Instant now = clock.instant();
             Claims claims = RequestClaims.of(
-                    RequestClaims.server(broker, signer.publicKey(), xkey),
+                    RequestClaims.server(broker, signer.publicKey(), xkey, service.managed()),
                     service.issuer(),
                     expected.userKey(),
                     login,
@@ -181,14 +228,18 @@ public final class Callouts implements AutoCloseable {
             Subscription inbox = service.account().subscribe(reply, null, message -> receive(expected, message));
             var _ = result.whenComplete((_, _) -> inbox.remove());
             InternalClient client = service.account().internalClient(ConnectionKind.SYSTEM);
+            boolean received;
             if (box == null) {
-                client.publish(SUBJECT, reply, NO_HEADERS, jwt);
+                received = client.publish(SUBJECT, reply, NO_HEADERS, jwt);
             } else {
                 byte[] headers =
                         ("NATS/1.0\r\nNats-Server-Xkey: " + xkey + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
-                client.publish(SUBJECT, reply, headers, box.seal(jwt, keys.random()));
+                received = client.publish(SUBJECT, reply, headers, box.seal(jwt, keys.random()));
             }
             client.flush();
+            if (!received && service.managed()) {
+                throw new CalloutException(NO_SERVICE);
+            }
         }
 
         /** On the event loop of the service. The first answer counts. */
@@ -204,7 +255,12 @@ public final class Callouts implements AutoCloseable {
                 return 1;
             }
             byte[] answer = message.payload();
-            later(() -> place(expected.read(answer, clock.instant()), size), () -> memory.release(size));
+            // Answers have their own turn, or a burst of new requests would make them time out.
+            later(
+                    service.account().name() + " answers",
+                    size + Login.bytesOf(login.request()),
+                    () -> place(expected.read(answer, clock.instant()), size),
+                    () -> memory.release(size));
             return 1;
         }
 

@@ -16,27 +16,28 @@ import java.time.Instant;
  * @param userKey the subject of the answer and of its user JWT
  * @param box null for a plain request
  */
-record Expectation(CalloutService service, String serverId, String userKey, Box box) {
+record Expectation(CalloutService service, Login login, String serverId, String userKey, Box box) {
     private static final String JWT_START = "eyJ";
 
     /** The user that an answer admits. Who signed the user JWT is left for the caller to check. */
     UserClaims read(byte[] answer, Instant now) throws CalloutException {
         if (answer.length == 0) {
-            throw new CalloutException("Auth callout violation: \"no reason supplied\"" + onAccount());
+            throw new CalloutException(
+                    "Auth callout violation: \"no reason supplied\"" + onAccount() + service.xkeyHint());
         }
         String token = new String(answer, StandardCharsets.ISO_8859_1);
         boolean sealed = box != null && !token.startsWith(JWT_START);
         if (sealed) {
             byte[] opened = box.open(answer);
             if (opened == null) {
-                throw new CalloutException("Error decrypting auth callout response" + onAccount());
+                throw new CalloutException("Error decrypting auth callout response" + onAccount() + service.xkeyHint());
             }
             token = new String(opened, StandardCharsets.ISO_8859_1);
         }
         try {
             return user(JwtDecoder.decodeUser(userJwt(JwtDecoder.decode(token), sealed, now)), now);
         } catch (InvalidTokenException e) {
-            throw new CalloutException("Auth callout response is not valid: " + e.getMessage());
+            throw new CalloutException("Auth callout response is not valid: " + login.redact(e.getMessage()));
         }
     }
 
@@ -58,7 +59,7 @@ record Expectation(CalloutService service, String serverId, String userKey, Box 
             throw new CalloutException("Auth callout violation: auth callout response is not for server");
         }
         if (!error.isEmpty()) {
-            throw new CalloutException("Auth callout service returned an error: " + error);
+            throw new CalloutException("Auth callout service returned an error: " + login.redact(error));
         }
         // Only the holder of the xkey can seal an answer.
         if (!sealed && !service.signers().test(response.issuer())) {

@@ -38,15 +38,18 @@ final class RequestClaims {
         return new GenericClaims(registered, 2, List.of(), "authorization_request", body);
     }
 
-    /** @param xkey null for a plain request */
-    static Map<String, Object> server(Broker broker, String id, String xkey) {
+    /**
+     * @param xkey null for a plain request
+     * @param forTenant leaves out the node's listen address and tags
+     */
+    static Map<String, Object> server(Broker broker, String id, String xkey, boolean forTenant) {
         Map<String, Object> server = new LinkedHashMap<>();
         server.put("name", broker.identity().name());
-        server.put("host", broker.options().host());
+        server.put("host", forTenant ? "" : broker.options().host());
         server.put("id", id);
         put(server, "version", broker.identity().version());
         put(server, "cluster", broker.identity().cluster());
-        put(server, "tags", broker.options().tags());
+        put(server, "tags", forTenant ? List.<String>of() : broker.options().tags());
         put(server, "xkey", xkey);
         return server;
     }

@@ -50,7 +50,11 @@ final class Answers {
         }
         LoadedAccount account = directory.find(accountName);
         String node = question.path("node").textValue();
-        if (account != null && (node == null || node.equals(broker.identity().name()))) {
+        boolean asked = node == null || node.equals(broker.identity().name());
+        if (asked && operation.equals("EVENTS")) {
+            // A callout's refusals are also kept for targets that this node has not loaded.
+            answer.set("data", events.list(accountName, question));
+        } else if (asked && account != null) {
             answer.set("data", data(account, operation, question));
         }
         return answer;
@@ -66,7 +70,6 @@ final class Answers {
                 open(loaded)
                         .traffic()
                         .put("since", countedSince.apply(loaded.key()).toString());
-            case "EVENTS" -> events.list(loaded.key(), question);
             case ACCESS -> access(loaded, question);
             default -> JsonNodeFactory.instance.objectNode().put("error", "unknown operation " + operation);
         };

@@ -22,12 +22,18 @@ final class EventLog {
     /** What happened. */
     enum Kind {
         LOGIN,
+        /** A refused login that anybody can cause. It is shown as a login, but cannot push out those of known users. */
+        ANONYMOUS_LOGIN,
         PERMISSION,
         LIMIT,
         MESSAGE,
         SLOW_CONSUMER,
         DISCONNECT,
-        LEAF_DISCONNECT
+        LEAF_DISCONNECT;
+
+        String type() {
+            return Texts.lower((this == ANONYMOUS_LOGIN ? LOGIN : this).name());
+        }
     }
 
     /** @param link the id of a leaf link that ended, which keeps each end apart; else empty */
@@ -39,7 +45,8 @@ final class EventLog {
             String userName,
             String name,
             String ip,
-            String link) {}
+            String link,
+            Admission admission) {}
 
     /** The last time that an event happened. */
     record Occurrence(long sequence, Instant time, String connection, Instant connectedAt) {}

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -65,8 +66,11 @@ public final class ManagementServices {
         this.broker = broker;
         this.system = broker.accounts().system();
         this.answerPrefix = ANSWER + broker.identity().id() + ".";
-        this.events =
-                new RecentEvents(OpenConnections.prefix(broker), account -> managed.containsKey(account.name()), clock);
+        this.events = new RecentEvents(
+                OpenConnections.prefix(broker),
+                account -> managed.containsKey(account.name()),
+                account -> targets(directory.find(account.name())),
+                clock);
         this.answers = new Answers(broker, directory, events, rules, this::since);
         this.clock = clock;
         ThreadPoolExecutor thread = new ThreadPoolExecutor(
@@ -94,6 +98,14 @@ public final class ManagementServices {
         directory.addListener((account, _) -> services.serve(account));
         broker.addEvents(services.events);
         var _ = timer.scheduleWithFixedDelay(services::trim, TRIM_SECONDS, TRIM_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static List<String> targets(LoadedAccount home) {
+        return home == null
+                ? List.of()
+                : home.claims().authorization().allowedAccounts().stream()
+                        .filter(target -> !target.equals("*") && !target.equals(home.key()))
+                        .toList();
     }
 
     private void serve(LoadedAccount loaded) {

@@ -9,7 +9,9 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Identity;
 import io.penstock.broker.LeafNodes;
+import io.penstock.broker.LoginMethod;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.leaf.LeafPeer;
 import io.penstock.broker.metering.MeterReading;
@@ -54,6 +56,14 @@ final class OpenConnections {
         return Texts.lower(server.substring(Math.max(0, server.length() - SERVER_ID_CHARS))) + "-";
     }
 
+    /** The key by which the user is revoked. The identity of a callout's user holds its name instead. */
+    static String userKey(Connection connection) {
+        Identity identity = connection.identity();
+        return identity.grant() == null
+                ? identity.user()
+                : identity.grant().user().subject();
+    }
+
     private String id(Connection connection) {
         return prefix + connection.id();
     }
@@ -68,11 +78,11 @@ final class OpenConnections {
     }
 
     private Predicate<Connection> filter(JsonNode question) {
-        Predicate<Connection> filter = _ -> true;
+        Predicate<Connection> filter =
+                connection -> Admission.of(connection.identity()).matches(question);
         if (question.has("users")) {
             Set<String> users = Set.copyOf(Texts.all(question.get("users")));
-            filter = filter.and(
-                    connection -> users.contains(connection.identity().user()));
+            filter = filter.and(connection -> users.contains(userKey(connection)));
         }
         if (question.hasNonNull("kind")) {
             String kind = question.get("kind").asText();
@@ -134,7 +144,7 @@ final class OpenConnections {
                 .objectNode()
                 .put("id", id(connection))
                 .put("kind", Texts.kind(connection.type()))
-                .put("user_key", connection.identity().user())
+                .put("user_key", userKey(connection))
                 .put("user_name", Texts.name(connection.identity().nameTag()))
                 .put("name", name(connection))
                 .put("language", Texts.name(connection.request().language()))
@@ -151,6 +161,7 @@ final class OpenConnections {
                 .put("in_bytes", connection.inBytes())
                 .put("out_messages", connection.outMessages())
                 .put("out_bytes", connection.outBytes());
+        Admission.of(connection.identity()).addTo(row);
         return peer == null ? row : row.put("domain", Texts.name(peer.domain()));
     }
 
@@ -193,10 +204,15 @@ final class OpenConnections {
         return row;
     }
 
+    /** Leaves out the users of tenant-held keys, which the control plane did not issue. */
     ObjectNode users() {
         ObjectNode answer = JsonNodeFactory.instance.objectNode();
         ArrayNode keys = answer.putArray("keys");
-        all.stream().map(connection -> connection.identity().user()).distinct().forEach(keys::add);
+        all.stream()
+                .filter(connection -> Admission.of(connection.identity()).method() == LoginMethod.CREDENTIAL)
+                .map(OpenConnections::userKey)
+                .distinct()
+                .forEach(keys::add);
         return answer;
     }
 

@@ -9,6 +9,7 @@ import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.LoginMethod;
 import io.penstock.broker.management.EventLog.Kind;
 import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.broker.transport.ErrorText;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,14 +34,20 @@ final class RecentEvents implements BrokerEvents {
 
     private final String prefix;
     private final Predicate<Account> managed;
+    private final Function<Account, List<String>> targets;
     private final InstantSource clock;
     private final Map<String, EventLog> logs = new ConcurrentHashMap<>();
     private final AtomicLong sequence = new AtomicLong();
 
-    /** @param prefix what the ids of this node's connections begin with */
-    RecentEvents(String prefix, Predicate<Account> managed, InstantSource clock) {
+    /**
+     * @param prefix what the ids of this node's connections begin with
+     * @param targets gives the other accounts in which an account's callout may place users
+     */
+    RecentEvents(
+            String prefix, Predicate<Account> managed, Function<Account, List<String>> targets, InstantSource clock) {
         this.prefix = prefix;
         this.managed = managed;
+        this.targets = targets;
         this.clock = clock;
     }
 
@@ -67,9 +75,43 @@ final class RecentEvents implements BrokerEvents {
     @Override
     public void authenticationFailed(Connection connection, AuthResult.Rejected rejected) {
         AuthResult.KnownUser user = rejected.known();
-        if (user != null && managed.test(user.account())) {
-            add(user, connection, Kind.LOGIN, rejected.detail().replace(user.key(), Texts.name(user.name())));
+        Account home = rejected.callout();
+        boolean byCallout = home != null && managed.test(home);
+        if (user == null && byCallout) {
+            // Nobody knows yet which target the client wanted.
+            EventLog.Event event = event(
+                    connection,
+                    Kind.ANONYMOUS_LOGIN,
+                    rejected.detail(),
+                    "",
+                    "",
+                    new Admission(LoginMethod.CALLOUT, ""));
+            store(home.name(), connection, event);
+            targets.apply(home).forEach(target -> store(target, connection, event));
+        } else if (user != null && managed.test(user.account())) {
+            EventLog.Event event = refusedLogin(user, connection, rejected.detail());
+            store(user.account().name(), connection, event);
+            if (byCallout && !home.equals(user.account())) {
+                store(home.name(), connection, event);
+            }
         }
+    }
+
+    private EventLog.Event refusedLogin(AuthResult.KnownUser user, Connection connection, String detail) {
+        Admission admission = new Admission(user.method(), user.issuer());
+        if (user.key().isEmpty()) {
+            // The client may belong to somebody else, so its name and address are left out.
+            return new EventLog.Event(
+                    Kind.ANONYMOUS_LOGIN, detail, Texts.kind(connection.type()), "", "", "", "", "", admission);
+        }
+        String name = Texts.name(user.name());
+        return event(
+                connection,
+                Kind.LOGIN,
+                name.isEmpty() ? detail : detail.replace(user.key(), name),
+                user.key(),
+                name,
+                admission);
     }
 
     @Override
@@ -94,26 +136,39 @@ final class RecentEvents implements BrokerEvents {
 
     private void add(Account account, Connection connection, Kind kind, String reason) {
         if (account != null && managed.test(account) && !connection.identity().management()) {
-            AuthResult.KnownUser user = new AuthResult.KnownUser(
-                    account, connection.identity().user(), connection.identity().nameTag());
-            add(user, connection, kind, reason);
+            String name = Texts.name(connection.identity().nameTag());
+            store(
+                    account.name(),
+                    connection,
+                    event(
+                            connection,
+                            kind,
+                            reason,
+                            OpenConnections.userKey(connection),
+                            name,
+                            Admission.of(connection.identity())));
         }
     }
 
-    private void add(AuthResult.KnownUser user, Connection connection, Kind kind, String reason) {
-        String id = prefix + connection.id();
-        EventLog.Event event = new EventLog.Event(
+    private EventLog.Event event(
+            Connection connection, Kind kind, String reason, String userKey, String userName, Admission admission) {
+        return new EventLog.Event(
                 kind,
                 Texts.cut(reason, Texts.MAX_SUBJECT_CHARS),
                 Texts.kind(connection.type()),
-                user.key(),
-                Texts.name(user.name()),
+                userKey,
+                userName,
                 Texts.name(connection.request().name()),
                 connection.info().remoteHost(),
-                kind == Kind.LEAF_DISCONNECT ? id : "");
+                kind == Kind.LEAF_DISCONNECT ? prefix + connection.id() : "",
+                admission);
+    }
+
+    private void store(String account, Connection connection, EventLog.Event event) {
+        String id = prefix + connection.id();
         EventLog.Occurrence now =
                 new EventLog.Occurrence(sequence.incrementAndGet(), clock.instant(), id, connection.started());
-        logs.compute(user.account().name(), (_, known) -> {
+        logs.compute(account, (_, known) -> {
             EventLog log = known == null ? new EventLog() : known;
             log.add(event, now, share());
             return log;
@@ -143,14 +198,14 @@ final class RecentEvents implements BrokerEvents {
         List<EventLog.Entry> matches = (log == null ? List.<EventLog.Entry>of() : log.entries())
                 .stream()
                         .filter(entry -> kinds.isEmpty()
-                                || kinds.contains(
-                                        Texts.lower(entry.event().kind().name())))
+                                || kinds.contains(entry.event().kind().type()))
                         .filter(entry -> !question.has("users")
                                 || users.contains(entry.event().userKey()))
                         .filter(entry -> !question.hasNonNull("kind")
                                 || question.get("kind")
                                         .asText()
                                         .equals(entry.event().connectionKind()))
+                        .filter(entry -> entry.event().admission().matches(question))
                         .filter(entry -> mentions(entry.event(), text))
                         .toList();
         return Window.of(question).page(matches, this::key, this::row);
@@ -168,10 +223,10 @@ final class RecentEvents implements BrokerEvents {
 
     private ObjectNode row(EventLog.Entry entry) {
         EventLog.Event event = entry.event();
-        return JsonNodeFactory.instance
-                .objectNode()
+        return event.admission()
+                .addTo(JsonNodeFactory.instance.objectNode())
                 .put("id", prefix + entry.last().sequence())
-                .put("type", Texts.lower(event.kind().name()))
+                .put("type", event.kind().type())
                 .put("reason", event.reason())
                 .put("kind", event.connectionKind())
                 .put("user_key", event.userKey())

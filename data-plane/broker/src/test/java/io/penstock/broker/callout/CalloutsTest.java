@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +85,36 @@ class CalloutsTest {
             TestingSide.await(() -> neighbour.subscriptions().size() == 1
                     && neighbour.memory().subscriptions().held() == idle);
         }
+    }
+
+    @Test
+    void largeCredentialsFillTheBytesOfTheirAccountBeforeItsCount() throws Exception {
+        ConnectRequest request = ConnectRequest.IMPLICIT.withDefaults(null, null, null, "x".repeat(1024 * 1024));
+        Login large = new Login(request, LOGIN.connection(), Identity.ANONYMOUS);
+        NKeySigner signer = new TestingSigner(pair(KeyType.SERVER).publicKey());
+        try (TestingBroker node = TestingBroker.start(AuthConfig.OPEN);
+                Callouts callouts = new Callouts(node.broker(), signer, InstantSource.system())) {
+            CalloutService service =
+                    new CalloutService(node.broker().accounts().getOrCreate("silent"), "issuer", _ -> false, "");
+            List<AuthResult> refused = new CopyOnWriteArrayList<>();
+            for (int i = 0; i < 32; i++) {
+                callouts.ask(service, large, (_, _) -> new CompletableFuture<>(), refused::add);
+            }
+
+            assertThat(refused).hasSize(1);
+            assertThat(ask(callouts, node.broker().accounts().getOrCreate("neighbour")))
+                    .isNotDone();
+        }
+    }
+
+    @Test
+    void aShortPasswordIsHiddenOnlyAsAWord() {
+        Login login = new Login(
+                ConnectRequest.IMPLICIT.withDefaults(null, "bob", "pass", null),
+                LOGIN.connection(),
+                Identity.ANONYMOUS);
+
+        assertThat(login.redact("wrong password 'pass' for bob")).isEqualTo("wrong password '[REDACTED]' for bob");
     }
 
     @Test

@@ -28,9 +28,16 @@ final class TestingService implements AutoCloseable {
     final TestingWire wire;
 
     TestingService(TestingWire wire) throws IOException {
+        this(wire, true);
+    }
+
+    /** @param hearsRefusals false in a managed account, where that subject is closed */
+    TestingService(TestingWire wire, boolean hearsRefusals) throws IOException {
         this.wire = wire;
         wire.send("SUB $SYS.REQ.USER.AUTH 1");
-        wire.send("SUB $SYS.ACCOUNT.CLIENT.AUTH.ERR 2");
+        if (hearsRefusals) {
+            wire.send("SUB $SYS.ACCOUNT.CLIENT.AUTH.ERR 2");
+        }
         wire.flush();
     }
 

@@ -2,6 +2,7 @@ package io.penstock.broker.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.LoginMethod;
 import io.penstock.broker.management.EventLog.Kind;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,16 @@ class EventLogTest {
 
     private void add(Kind kind, String reason, long second, int most) {
         log.add(
-                new EventLog.Event(kind, reason, "client", "U", "ann", "", "10.0.0.1", ""),
+                new EventLog.Event(
+                        kind,
+                        reason,
+                        "client",
+                        "U",
+                        "ann",
+                        "",
+                        "10.0.0.1",
+                        "",
+                        new Admission(LoginMethod.CREDENTIAL, "")),
                 new EventLog.Occurrence(second, Instant.ofEpochSecond(second), "c", Instant.EPOCH),
                 most);
     }

@@ -131,6 +131,19 @@ class AccountRateLimiterTest {
     }
 
     @Test
+    void keepsABoundedNumberOfUsersWhoLeftInDebt() {
+        UserBuckets users = new UserBuckets();
+        Buckets connected = users.retain("stays", messages(1), START);
+        for (int i = 0; i < 3 * UserBuckets.MAX_IDLE; i++) {
+            users.retain("u" + i, messages(1), START).of(Rate.MESSAGES).reserve(1, START);
+            users.release("u" + i, messages(1));
+        }
+
+        assertThat(users.size()).isEqualTo(UserBuckets.MAX_IDLE + 1);
+        assertThat(users.find("stays", messages(1))).isSameAs(connected);
+    }
+
+    @Test
     void forgetsUsersWhoLeftOnceTheirBucketsAreFull() {
         UserBuckets users = new UserBuckets();
         Buckets connected = users.retain("stays", messages(1), START);

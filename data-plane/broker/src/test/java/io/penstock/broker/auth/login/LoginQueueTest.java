@@ -21,7 +21,7 @@ class LoginQueueTest {
 
     private void add(String account, int logins) {
         IntStream.range(0, logins)
-                .forEach(i -> queue.add(account, () -> checked.add(account + i), () -> refused.add(account + i)));
+                .forEach(i -> queue.add(account, 1, () -> checked.add(account + i), () -> refused.add(account + i)));
     }
 
     @Test
@@ -59,5 +59,25 @@ class LoginQueueTest {
         assertThat(Stream.of(bySigningKey, byAccount).map(ClaimedAccount::of)).containsOnly(account.publicKey());
         assertThat(Stream.of(null, "", "a.b", "a.!.c", "a.e30.c").map(ClaimedAccount::of))
                 .containsOnly("");
+    }
+
+    @Test
+    void severalStormsStayWithinTheNodesBoundAndLeaveRoom() {
+        IntStream.range(0, 8).forEach(i -> add(i + "storm", LoginQueue.MAX_WAITING_PER_ACCOUNT));
+        add("quiet", 1);
+        tasks.forEach(Runnable::run);
+
+        assertThat(checked).hasSizeLessThan(LoginQueue.MAX_WAITING).contains("quiet0");
+    }
+
+    @Test
+    void anAccountGetsHalfOfTheBytesUntilItsLoginsHaveRun() {
+        queue.add("large", LoginQueue.MAX_WAITING_BYTES / 2, () -> {}, () -> refused.add("half"));
+        add("large", 1);
+        add("quiet", 1);
+        tasks.forEach(Runnable::run);
+        add("large", 2);
+
+        assertThat(refused).containsExactly("large0");
     }
 }

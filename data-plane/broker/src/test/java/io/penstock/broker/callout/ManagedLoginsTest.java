@@ -1,0 +1,288 @@
+package io.penstock.broker.callout;
+
+import static io.penstock.broker.callout.TestingService.JSON;
+import static io.penstock.broker.callout.TestingService.VIOLATION;
+import static io.penstock.broker.callout.TestingTenant.BEARER;
+import static io.penstock.broker.testing.TestingOperator.dial;
+import static io.penstock.broker.testing.TestingOperator.encode;
+import static io.penstock.broker.testing.TestingOperator.now;
+import static io.penstock.broker.testing.TestingOperator.pair;
+import static io.penstock.broker.testing.TestingOperator.user;
+import static io.penstock.broker.testing.TestingSide.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.Account;
+import io.penstock.broker.Management;
+import io.penstock.broker.callout.TestingService.Request;
+import io.penstock.broker.resolver.ResolverConfig;
+import io.penstock.broker.testing.TestingBroker;
+import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingWire;
+import io.penstock.claims.AccountClaimsBuilder;
+import io.penstock.claims.AccountLimits;
+import io.penstock.claims.JetStreamClaimLimits;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.RateLimits;
+import io.penstock.claims.SigningKey;
+import io.penstock.claims.UserClaims;
+import io.penstock.claims.UserLimits;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Logins by tenant-held keys and a tenant's callout, and what the control plane sees of them. */
+class ManagedLoginsTest {
+    private static final TestingOperator OPERATOR = new TestingOperator();
+    private static final String TOKEN = "a-secret-token";
+    private static final String SUSPENDED = "penstock-restriction:stop_all:abuse";
+
+    @AutoClose
+    private static TestingBroker node;
+
+    private final TestingTenant tenant = new TestingTenant();
+    private final List<TestingWire> wires = new ArrayList<>();
+    private long issuedAt = now() - 100;
+    private TestingService service;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        node = TestingBroker.start(OPERATOR.config(ResolverConfig.full(folder)));
+    }
+
+    @BeforeEach
+    void makeAccounts() throws Exception {
+        push(tenant.homeClaims());
+        push(tenant.targetClaims());
+        service = tenant.serve(node.port());
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        service.close();
+        for (TestingWire wire : wires) {
+            wire.close();
+        }
+    }
+
+    @Test
+    void usersAreListedByHowTheyLoggedInAndRevokedByTheListedKey() throws Exception {
+        TestingWire byCallout = admitted();
+        TestingWire byKey = direct(tenant.targetKey, BEARER);
+        byKey.flush();
+        direct(tenant.target, BEARER).flush();
+
+        assertThat(ask(tenant.target, "LIST", "").findValuesAsText("login"))
+                .containsExactlyInAnyOrder("callout", "tenant_key", "credential");
+        assertThat(ask(tenant.target, "USERS", "").path("keys")).hasSize(1);
+        JsonNode rows = ask(tenant.target, "LIST", ",\"login\":\"callout\"").path("rows");
+        assertThat(rows.findValuesAsText("user_name")).containsExactly("bob");
+        assertThat(rows.findValuesAsText("issuer_key")).containsExactly(tenant.targetKey.publicKey());
+
+        push(tenant.targetClaims().revocations(Map.of(rows.at("/0/user_key").asText(), now())));
+
+        assertThat(byCallout.next()).contains("Revoked");
+        byKey.flush();
+    }
+
+    @Test
+    void aCalloutsRefusalsNameTheirCauseInBothAccountsWithoutTheToken() throws Exception {
+        assertRefused(
+                r -> r.response(tenant.homeKey, Map.of("error", "bad token " + TOKEN)),
+                "returned an error: bad token [REDACTED]");
+        assertRefused(_ -> "nonsense", "response is not valid");
+        assertRefused(r -> r.admit(tenant.targetKey, ""), "signing key is unknown");
+        assertRefused(r -> tenant.admit(r, BEARER, 1000), "expired");
+        assertRefused(
+                r -> r.admit(tenant.homeKey, tenant.targetKey, r.user("bob", "", 0), BEARER, ""),
+                "has no issuer_account; set it to " + tenant.target.publicKey());
+        push(denying("users.{{tag(id)}}"));
+        assertRefused(tenant::admit, "carries permissions or limits of its own");
+        assertRefused(r -> tenant.admit(r, UserLimits.SCOPED, 0), "names a tag that user bob does not have");
+        push(tenant.homeClaims().authorization(tenant.callout(tenant.serviceUser, TestingService.XKEY.publicKey())));
+        assertRefused(r -> r.sealed("answer") + "x", "has the seed of xkey");
+
+        assertThat(ask(tenant.target, "EVENTS", "").toString()).doesNotContain(TOKEN);
+        assertThat(ask(tenant.target, "EVENTS", ",\"login\":\"credential\"").path("rows"))
+                .isEmpty();
+    }
+
+    @Test
+    void aTenantKeysRefusalsNameTheirCauseAndNothingOfAStranger() throws Exception {
+        NKeyPair user = pair(KeyType.USER);
+        String noAccount = encode(UserClaims.of(user.publicKey(), "eve", "", BEARER, List.of()), tenant.targetKey);
+        assertThat(kept(dial(node.port(), noAccount, user)).next()).isEqualTo(VIOLATION);
+        assertThat(direct(pair(KeyType.ACCOUNT), BEARER).next()).isEqualTo(VIOLATION);
+
+        assertThat(refusals(tenant.target)).contains("has no issuer_account", "no signing key of account");
+        assertThat(ask(tenant.target, "EVENTS", "").findValuesAsText("ip")).containsOnly("");
+        assertThat(refusals(tenant.home)).isEmpty();
+    }
+
+    @Test
+    void usersStayWhenTheServiceLosesItsRightAndNewOnesAreRefused() throws Exception {
+        TestingWire client = admitted();
+
+        push(tenant.homeClaims().authorization(tenant.callout(pair(KeyType.USER), TestingService.XKEY.publicKey())));
+
+        assertThat(service.wire.next()).isEqualTo(VIOLATION);
+        await(() -> !account(tenant.home).hasInterest(Callouts.SUBJECT));
+        assertThat(kept(tenant.connect(node.port(), TOKEN)).next()).isEqualTo(VIOLATION);
+        assertThat(refusals(tenant.target)).startsWith("No auth callout service is listening");
+        client.flush();
+    }
+
+    @Test
+    void aTenantKeyCannotBypassTheCalloutWithTheServicesUserKey() throws Exception {
+        kept(dial(node.port(), user(tenant.serviceUser, tenant.home, tenant.homeKey, BEARER), tenant.sentinelUser));
+
+        assertThat(service.next().body().at("/client_info/user").asText()).isEqualTo(tenant.serviceUser.publicKey());
+    }
+
+    @Test
+    void removingAKeyClosesAllOfItsUsersAndNoOther() throws Exception {
+        TestingWire stays = direct(tenant.target, BEARER);
+        stays.flush();
+        List<TestingWire> users = new ArrayList<>(List.of(admitted()));
+        for (int i = 0; i < 100; i++) {
+            users.add(direct(tenant.targetKey, BEARER));
+            users.getLast().flush();
+        }
+
+        push(tenant.managed(tenant.target, new SigningKey(pair(KeyType.ACCOUNT).publicKey(), null)));
+
+        for (TestingWire user : users) {
+            assertThat(user.next()).isEqualTo(VIOLATION);
+        }
+        stays.flush();
+    }
+
+    @Test
+    void suspendingEitherAccountClosesAndRefusesTheCalloutsUsers() throws Exception {
+        TestingWire first = admitted();
+        push(tenant.targetClaims(SUSPENDED));
+        String closed = first.next();
+        String refused = login(tenant::admit).next();
+        assertThat(List.of(closed, refused)).allMatch(error -> error.contains("Account Suspended: abuse"));
+
+        push(tenant.targetClaims());
+        // The users of an account that may not publish still log in to read.
+        push(tenant.homeClaims("penstock-restriction:stop_publish:payment_overdue"));
+        TestingWire second = admitted();
+        push(tenant.homeClaims(SUSPENDED));
+
+        assertThat(second.next()).isEqualTo(closed);
+        assertThat(kept(tenant.connect(node.port(), TOKEN)).next()).isEqualTo(refused);
+    }
+
+    @Test
+    void aChangedTemplateAndTheExpiryApplyToACalloutsUser() throws Exception {
+        push(denying("old"));
+        long expires = now() + 3600;
+        TestingWire client = login(r -> tenant.admit(r, UserLimits.SCOPED, expires));
+        client.flush();
+
+        push(denying("new.{{name()}}"));
+
+        var connection = account(tenant.target).connections().iterator().next();
+        await(() -> connection.permissions().canPublish("old"));
+        client.publish("new.bob", "", "");
+        assertThat(client.next()).contains("Permissions Violation");
+        assertThat(connection.identity().expires().getEpochSecond()).isEqualTo(expires);
+    }
+
+    @Test
+    void theTargetsPlanLimitsAndMetersTheCalloutsUsers() throws Exception {
+        push(tenant.targetClaims()
+                .limits(new AccountLimits(
+                        -1, -1, -1, -1, -1, true, false, 1, -1, JetStreamClaimLimits.DISABLED, Map.of())));
+        TestingWire client = admitted();
+        client.publish("a", "", "hello");
+        client.flush();
+
+        await(() -> account(tenant.target).metered().inMessages() == 1);
+        assertThat(login(tenant::admit).next()).contains("maximum account active connections");
+
+        push(tenant.targetClaims(new RateLimits(-1, -1, -1, 1).toTags().getFirst()));
+        // Uses up the next hour's connects, so that the result does not depend on time.
+        var _ = account(tenant.target)
+                .rateLimiter()
+                .connect("", RateLimits.NONE, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        assertThat(login(tenant::admit).next()).contains("Connect Rate Exceeded");
+    }
+
+    private AccountClaimsBuilder denying(String subject) {
+        Permissions rules =
+                new Permissions(new Permissions.Rules(List.of(), List.of(subject)), Permissions.Rules.NONE, null);
+        SigningKey.Scope scope = new SigningKey.Scope("web", UserLimits.UNLIMITED.withPermissions(rules), "");
+        return tenant.managed(tenant.target, new SigningKey(tenant.targetKey.publicKey(), scope));
+    }
+
+    private void assertRefused(Function<Request, String> answer, String cause) throws Exception {
+        assertThat(login(answer).next()).isEqualTo(VIOLATION);
+        assertThat(refusals(tenant.home)).contains(cause);
+        assertThat(refusals(tenant.target)).contains(cause);
+    }
+
+    private String refusals(NKeyPair account) throws Exception {
+        return String.join(
+                "\n", ask(account, "EVENTS", ",\"kinds\":[\"login\"]").findValuesAsText("reason"));
+    }
+
+    private JsonNode ask(NKeyPair account, String operation, String filter) throws Exception {
+        NKeyPair user = pair(KeyType.USER);
+        String inbox = Management.INBOX_PREFIX + "a";
+        try (TestingWire control =
+                dial(node.port(), user(user, account, tenant.managementKey, UserLimits.SCOPED), user)) {
+            control.send("SUB " + inbox + " 1");
+            control.publish("$SYS.REQ.MANAGE." + operation, inbox, "{\"limit\":99" + filter + "}");
+            return JSON.readTree(control.message().payload()).path("data");
+        }
+    }
+
+    private TestingWire admitted() throws Exception {
+        TestingWire client = login(tenant::admit);
+        client.flush();
+        return client;
+    }
+
+    private TestingWire login(Function<Request, String> answer) throws Exception {
+        TestingWire client = kept(tenant.connect(node.port(), TOKEN));
+        Request request = service.next();
+        service.answer(request, answer.apply(request));
+        service.wire.flush();
+        return client;
+    }
+
+    private TestingWire direct(NKeyPair signer, UserLimits limits) throws Exception {
+        NKeyPair user = pair(KeyType.USER);
+        return kept(dial(node.port(), user(user, tenant.target, signer, limits), user));
+    }
+
+    private TestingWire kept(TestingWire wire) {
+        wires.add(wire);
+        return wire;
+    }
+
+    private static Account account(NKeyPair key) {
+        return node.broker().accounts().find(key.publicKey());
+    }
+
+    private void push(AccountClaimsBuilder claims) throws Exception {
+        try (TestingWire system = OPERATOR.dialSystem(node.port())) {
+            String jwt = OPERATOR.sign(claims.build(), issuedAt++);
+            assertThat(system.request("$SYS.REQ.CLAIMS.UPDATE", jwt).payload()).contains("\"code\":200");
+        }
+    }
+}
