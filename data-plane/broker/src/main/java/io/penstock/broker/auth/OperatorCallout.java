@@ -42,10 +42,8 @@ final class OperatorCallout {
     }
 
     static boolean isSentinel(UserClaims user, AccountClaims account) {
-        // A tenant-held key can sign a bearer JWT for any user key, also the service's.
         return account.authorization().isEnabled()
-                && (!account.authorization().authUsers().contains(user.subject())
-                        || TenantKeys.isTenantHeld(account, user.issuer()))
+                && !account.authorization().authUsers().contains(user.subject())
                 && !UserVerifier.isManagement(user, account);
     }
 

@@ -145,9 +145,10 @@ class ManagedLoginsTest {
 
     @Test
     void aTenantKeyCannotBypassTheCalloutWithTheServicesUserKey() throws Exception {
-        kept(dial(node.port(), user(tenant.serviceUser, tenant.home, tenant.homeKey, BEARER), tenant.sentinelUser));
+        String jwt = user(tenant.serviceUser, tenant.home, tenant.homeKey, BEARER);
 
-        assertThat(service.next().body().at("/client_info/user").asText()).isEqualTo(tenant.serviceUser.publicKey());
+        assertThat(kept(dial(node.port(), jwt, tenant.sentinelUser)).next()).isEqualTo(VIOLATION);
+        assertThat(refusals(tenant.home)).contains("has the key of the auth callout's service");
     }
 
     @Test
