@@ -33,8 +33,8 @@ lint_examples() (
   ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff "${scripts[@]}" &&
     "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 "${scripts[@]}" &&
     "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python) || die "ruff or mypy found faults in the examples"
-  ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs &&
-    "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript &&
+  ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs browser/*.{mjs,html} &&
+    "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript browser &&
     "$console/node_modules/typescript-native/bin/tsc" --checkers 1 -p "$e2e/tsconfig.examples.json") || die "Prettier, ESLint or tsc found faults in the examples"
   mvn_run -q -f "$ROOT/docs/examples/java/pom.xml" compile || die "the formatter, javac or Error Prone found faults in the examples"
   # The release archive takes docs/ as it is.

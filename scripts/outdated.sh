@@ -52,7 +52,7 @@ outdated_tools() {
   need_maven
   "$GO" list -m -u -f '{{with .Update}}{{.Path}} {{$.Version}} -> {{.Version}}{{end}}' \
     "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION" "github.com/nats-io/natscli@$NATS_CLI_VERSION" \
-    "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" "honnef.co/go/tools@$STATICCHECK_VERSION" || return 1
+    "github.com/nats-io/nsc/v2@$NSC_VERSION" "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" "honnef.co/go/tools@$STATICCHECK_VERSION" || return 1
   # The plugin looks up only what a POM names.
   pom=$ROOT/target/outdated/pom.xml
   mkdir -p "${pom%/*}"

@@ -325,7 +325,8 @@ prepare_suites() {
   [[ $tools != *" python "* ]] || install_clients
   for suite in "$@"; do
     case $suite in
-      connectors | e2e | shots) install_kafka ;;
+      connectors | shots) install_kafka ;;
+      e2e) install_kafka; install_nsc ;;
       services) install_stripe_mock ;;
       lint | provider) install_staticcheck ;;
       terraform)

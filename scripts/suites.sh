@@ -171,13 +171,13 @@ suite_journey() {
 }
 
 suite_e2e() {
-  install_go_tools; install_browser; install_clients; short_lived_nodes; install_terraform; build_provider
+  install_go_tools; install_nsc; install_browser; install_clients; short_lived_nodes; install_terraform; build_provider
   (cd "$ROOT/tests/e2e" && npx playwright test --project=journeys)
 }
 
 suite_recovery() {
   . "$ROOT/tests/deploy/tools.sh"
-  build_all; short_lived_nodes
+  need_go; build_all; short_lived_nodes
   playwright_proof recovery
 }
 

@@ -2,6 +2,7 @@
 
 NATS_SERVER_VERSION=v2.15.3
 NATS_CLI_VERSION=v0.5.0
+NSC_VERSION=v2.15.0
 STRIPE_MOCK_VERSION=v0.203.0
 STATICCHECK_VERSION=v0.8.2
 TOOL_BIN=$TOOLS/bin
@@ -19,6 +20,12 @@ install_go_tools() {
   need_go
   GOBIN=$TOOL_BIN step "Installing nats-server $NATS_SERVER_VERSION" "$GO" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION"
   GOBIN=$TOOL_BIN step "Installing the nats CLI $NATS_CLI_VERSION" "$GO" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION"
+}
+
+install_nsc() {
+  need_go
+  "$GO" version -m "$TOOL_BIN/nsc" 2>/dev/null | grep "nsc/v2.$NSC_VERSION" >/dev/null && return 0
+  GOBIN=$TOOL_BIN step "Installing nsc $NSC_VERSION" "$GO" install "github.com/nats-io/nsc/v2@$NSC_VERSION"
 }
 
 # Stripe's own mock of its API, which checks that our requests are well formed.
