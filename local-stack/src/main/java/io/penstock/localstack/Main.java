@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             LogsCommand.class,
             NodeCommand.class,
             RegionCommand.class,
+            DrillCommand.class,
             TokenCommand.class,
             ClockCommand.class,
             DemoTrafficCommand.class,

@@ -91,7 +91,7 @@ final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private static void awaitEnd(ProcessHandle process, String name) {
+    static void awaitEnd(ProcessHandle process, String name) {
         try {
             process.onExit().get(END_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException e) {

@@ -1,0 +1,91 @@
+package io.penstock.localstack;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.penstock.localstack.drill.Drill;
+import io.penstock.localstack.drill.DrillTenant;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.service.Stack;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Runs one drill at a time, and lets it clean up after Ctrl-C. */
+@Command(
+        name = "drill",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Kills nodes under load and checks that no acknowledged message is lost.",
+            "",
+            "The drill publishes and consumes through a stream with three replicas. It kills the leader's zone, brings it"
+                    + " back, and then does the same to both followers. This takes about a minute and interrupts the"
+                    + " stack's other clients too.",
+            "",
+            "It exits with 1 if a message is lost, stored twice or acknowledged without quorum. It restarts the nodes"
+                    + " and deletes its stream, also after Ctrl-C.",
+            ""
+        })
+final class DrillCommand implements Callable<Integer> {
+    private static final int INTERRUPTED = 130;
+
+    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    @Mixin
+    private HomeOption home;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Stack stack = home.startedStack();
+        try (FileChannel file = FileChannel.open(stack.home().data("drill").resolve("lock"), CREATE, WRITE);
+                FileLock lock = file.tryLock()) {
+            if (lock == null) {
+                throw new StackException("another drill is running on this stack; wait until it ends");
+            }
+            Runtime.getRuntime().addShutdownHook(new Thread(this::cancel));
+            return drill(stack);
+        } finally {
+            finished.complete(null);
+        }
+    }
+
+    /** Prints failures itself, because after Ctrl-C the JVM halts as soon as the command returns. */
+    @SuppressWarnings("try") // Closing the connection may be interrupted.
+    private int drill(Stack stack) throws InterruptedException {
+        DrillCluster cluster = new DrillCluster(stack);
+        cluster.prepare(System.out);
+        try (Connection connection = DrillTenant.connect(stack, System.out)) {
+            return new Drill(connection, cluster, cancelled, System.out).run();
+        } catch (CancellationException e) {
+            printCleanUpFailures(e);
+            return INTERRUPTED;
+        } catch (IOException | JetStreamApiException | StackException e) {
+            System.err.println("penstock: the drill did not finish: " + e.getMessage());
+            printCleanUpFailures(e);
+            return 1;
+        }
+    }
+
+    private static void printCleanUpFailures(Exception failure) {
+        for (Throwable cleanUp : failure.getSuppressed()) {
+            System.err.println("penstock: cleaning up failed: " + cleanUp.getMessage());
+        }
+    }
+
+    private void cancel() {
+        if (!finished.isDone()) {
+            System.out.println("\nInterrupted. Restoring the stack …");
+            cancelled.countDown();
+            finished.join();
+        }
+    }
+}

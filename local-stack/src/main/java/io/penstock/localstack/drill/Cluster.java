@@ -1,0 +1,12 @@
+package io.penstock.localstack.drill;
+
+import java.util.List;
+
+/** The broker nodes of one region. Each is a zone of its own. */
+public interface Cluster {
+    /** Sends SIGKILL to the named nodes and waits until they have exited. */
+    void kill(List<String> names);
+
+    /** Starts the killed nodes and waits until they have caught up. */
+    void restore();
+}

@@ -1,0 +1,170 @@
+package io.penstock.localstack.drill;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.api.ClusterInfo;
+import io.nats.client.api.Replica;
+import io.penstock.localstack.drill.Tally.Fault;
+import io.penstock.localstack.home.StackException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/** The steps of one drill: under load, it kills the leader's zone and then the quorum. */
+public final class Drill {
+    public static final int REPLICAS = 3;
+
+    private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(90);
+
+    private final Connection connection;
+    private final Cluster cluster;
+    private final CountDownLatch cancelled;
+    private final PrintStream out;
+    private final DrillStream stream;
+    private final Load load;
+    private final long startNanos = System.nanoTime();
+    private final Tally tally = new Tally(startNanos);
+
+    public Drill(Connection connection, Cluster cluster, CountDownLatch cancelled, PrintStream out) throws IOException {
+        this.connection = connection;
+        this.cluster = cluster;
+        this.cancelled = cancelled;
+        this.out = out;
+        stream = new DrillStream(connection);
+        load = new Load(connection, tally);
+    }
+
+    /**
+     * Prints the progress and the report, and returns the exit code. However it ends, it starts the killed nodes and
+     * deletes the stream.
+     *
+     * @throws CancellationException once {@code cancelled} is counted down
+     */
+    public int run() throws IOException, JetStreamApiException, InterruptedException {
+        try (CleanUp _ = this::cleanUp) {
+            stream.create();
+            say("Publishing to a stream with three replicas, and consuming");
+            load.start();
+            keepFlowing("before any fault");
+            loseZone();
+            loseQuorum();
+            Report report = check();
+            out.print("\n" + report.text());
+            return report.exitCode();
+        }
+    }
+
+    private void loseZone() throws IOException, JetStreamApiException, InterruptedException {
+        String leader = stream.placement().getLeader();
+        tally.begin(Fault.ZONE);
+        cluster.kill(List.of(leader));
+        say("Killed the leader's zone: " + leader + " (SIGKILL)");
+        keepFlowing("without " + leader);
+        say("Starting " + leader);
+        cluster.restore();
+        say(leader + " has caught up");
+        keepFlowing("after the return of " + leader);
+    }
+
+    /** The leader survives, because it is the node that could wrongly acknowledge alone. */
+    private void loseQuorum() throws IOException, JetStreamApiException, InterruptedException {
+        ClusterInfo placement = stream.placement();
+        List<String> followers =
+                placement.getReplicas().stream().map(Replica::getName).sorted().toList();
+        String names = String.join(" and ", followers);
+        tally.begin(Fault.QUORUM);
+        cluster.kill(followers);
+        tally.quorumLost();
+        say("Killed " + names + ": " + placement.getLeader() + " has no quorum");
+        // The absence of acknowledgements proves nothing unless the publishes reach the leader.
+        if (!await(this::reachesNode)) {
+            throw new StackException(placement.getLeader() + " does not answer clients without quorum");
+        }
+        pass(STEP);
+        tally.quorumReturning();
+        say("Starting " + names);
+        cluster.restore();
+        say(names + " have caught up");
+        keepFlowing("after the return of the quorum");
+    }
+
+    private boolean reachesNode() {
+        try {
+            connection.flush(STEP);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private Report check() throws IOException, JetStreamApiException, InterruptedException {
+        load.drain();
+        if (!await(tally::settled)) {
+            say("Messages are still missing after " + MAX_WAIT.toSeconds() + " s");
+        }
+        load.stop();
+        say("Reading the stream back");
+        return tally.report(stream.read());
+    }
+
+    /** Waits until new messages are acknowledged and consumed, then lets the load run for a step. */
+    private void keepFlowing(String when) throws InterruptedException {
+        int next = tally.sent();
+        if (!await(() -> tally.flowsFrom(next))) {
+            throw new StackException("no message got through for " + MAX_WAIT.toSeconds() + " s " + when
+                    + "; last refusal: " + load.lastRefusal());
+        }
+        pass(STEP);
+    }
+
+    private boolean await(BooleanSupplier condition) throws InterruptedException {
+        long begin = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - begin > MAX_WAIT.toNanos()) {
+                return false;
+            }
+            pass(POLL);
+        }
+        return true;
+    }
+
+    private void pass(Duration time) throws InterruptedException {
+        if (cancelled.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new CancellationException();
+        }
+    }
+
+    private void cleanUp() {
+        load.stop();
+        cluster.restore();
+        try {
+            stream.delete();
+        } catch (IOException | JetStreamApiException e) {
+            throw new StackException(
+                    "the stream " + DrillStream.NAME + " stays until the next drill: " + e.getMessage(), e);
+        }
+    }
+
+    private void say(String step) {
+        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+        out.printf(Locale.ROOT, "%3d s %,7d acked  %s%n", seconds, tally.acknowledged(), step);
+    }
+
+    /** Unlike a finally block, a resource that fails does not hide the drill's own failure. */
+    private interface CleanUp extends AutoCloseable {
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.penstock.localstack.drill;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The result of a drill.
+ *
+ * @param lost the acknowledged messages that were never consumed, or are not stored at the acknowledged sequence
+ */
+record Report(
+        int sent,
+        int acknowledged,
+        List<Integer> lost,
+        int storedTwice,
+        int redelivered,
+        int sentWithoutQuorum,
+        int acknowledgedWithoutQuorum,
+        Pause zone,
+        Pause quorum) {
+    /** The longest times without a new acknowledgement and without a new delivery. */
+    record Pause(Duration publishing, Duration consuming) {
+        String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%.2f s publishing, %.2f s consuming",
+                    publishing.toMillis() / 1e3,
+                    consuming.toMillis() / 1e3);
+        }
+    }
+
+    int exitCode() {
+        return failures().isEmpty() ? 0 : 1;
+    }
+
+    String text() {
+        return String.format(
+                Locale.ROOT,
+                """
+                Acknowledged              %,d of %,d
+                  without quorum          %,d of %,d
+                Lost                      %,d
+                Repeated                  %,d stored twice, %,d redelivered
+                Longest pause, zone lost  %s
+                Longest pause, no quorum  %s
+
+                %s
+                """,
+                acknowledged,
+                sent,
+                acknowledgedWithoutQuorum,
+                sentWithoutQuorum,
+                lost.size(),
+                storedTwice,
+                redelivered,
+                zone.text(),
+                quorum.text(),
+                failures().isEmpty()
+                        ? "Passed: every acknowledged message was stored once and consumed."
+                        : "FAILED: " + String.join("; ", failures()) + ".");
+    }
+
+    /** A redelivery is no failure, because consumers get each message at least once. */
+    private List<String> failures() {
+        List<String> failures = new ArrayList<>();
+        if (!lost.isEmpty()) {
+            failures.add("acknowledged messages were lost, starting with number " + lost.getFirst());
+        }
+        if (storedTwice > 0) {
+            failures.add("messages were stored twice");
+        }
+        if (acknowledgedWithoutQuorum > 0) {
+            failures.add("messages were acknowledged without quorum");
+        }
+        if (sentWithoutQuorum == 0) {
+            failures.add("nothing was published without quorum");
+        }
+        if (acknowledged < sent) {
+            failures.add("some messages were never acknowledged");
+        }
+        return failures;
+    }
+}
