@@ -1,4 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import { root } from '../support/stack.ts';
 import { apiTenant, type Tenant } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -23,10 +26,11 @@ test.afterAll(async () => {
   await newcomer.context.close();
 });
 
-test('the stream of the README has a replica in each zone, and its command can be repeated', async () => {
-  await newcomer.must('stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--defaults');
-  await newcomer.must('stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--defaults');
-  const { config, cluster } = await info('ORDERS');
+test('the stream of the README has a replica in each zone, and its commands can be repeated', async () => {
+  const commands = readFileSync(join(root, 'README.md'), 'utf8').match(/(?<=^nats ).*/gm) ?? [];
+  for (const command of [...commands, ...commands]) await newcomer.must(...command.replaceAll("'", '').split(' '));
+  const { config, cluster, state } = await info('NOTES');
+  expect(state.messages).toBe(2);
   expect(config.num_replicas).toBe(3);
   expect([cluster.leader, ...cluster.replicas.map((replica) => replica.name)].sort()).toEqual([
     'node-a',
