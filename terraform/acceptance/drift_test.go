@@ -152,6 +152,7 @@ func newWorld(t *testing.T) *world {
 	}
 	return &world{client: client, provider: newDirect(t), values: map[string]string{
 		"organization": organization, "suffix": suffix, "owner": api.Text(owner, "email"), "public_key": cases.UserKey,
+		"signing_key": cases.NewAccountKey(), "xkey": cases.CurveKey,
 		"host": ownAddress(t), "other_host": ownAddress(t), "issuer": serveDiscovery(t), "other_issuer": serveDiscovery(t),
 		"certificate": inJSON("CERTIFICATE", server.Certificate().Raw), "private_key": inJSON("PRIVATE KEY", key), "key": "k",
 	}}
@@ -214,7 +215,7 @@ func (w *world) create(t, owner *testing.T, s scenario) *direct {
 	}
 	item := w.expand(k.Item)
 	owner.Cleanup(func() {
-		if k.Single && k != catalog.SSO {
+		if k.Single && k != catalog.SSO && k != catalog.AuthCallout {
 			_, _ = w.send(method, item, body)
 		} else if k == catalog.Account || k.Parent == catalog.Organization {
 			_ = deleteOutside(w.client, k.Name, item)

@@ -230,6 +230,30 @@ resource "penstock_mqtt_device" "d" {
   name    = "press-7"
   publish = ["plant/press-7/#"]
 }
+resource "penstock_account" "login" {
+  project = penstock_project.p.id
+  name    = "login"
+}
+resource "penstock_signing_key_group" "callout" {
+  account = penstock_account.login.id
+  name    = "callout"
+}
+resource "penstock_signing_key_group" "answers" {
+  account           = penstock_account.login.id
+  name              = "answers"
+  tenant_public_key = "SIGNER"
+  unscoped          = true
+}
+resource "penstock_user" "callout" {
+  signing_key_group = penstock_signing_key_group.callout.id
+  name              = "callout"
+}
+resource "penstock_auth_callout" "c" {
+  account         = penstock_account.login.id
+  service_user    = penstock_user.callout.id
+  xkey            = "CURVE"
+  target_accounts = [penstock_account.a.id]
+}
 resource "penstock_notification_channel" "n" {
   name    = "off-SUFFIX"
   type    = "webhook"
@@ -264,7 +288,8 @@ resource "penstock_role_assignment" "r" {
 // objects over; both plans are empty afterwards.
 func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	_, suffix := stack(t)
-	f := workIn(t, strings.NewReplacer("KEY", cases.UserKey, "BROKER", ownAddress(t)).Replace(cases.With(everything, suffix)))
+	signer := cases.NewAccountKey()
+	f := workIn(t, strings.NewReplacer("KEY", cases.UserKey, "SIGNER", signer, "CURVE", cases.CurveKey, "BROKER", ownAddress(t)).Replace(cases.With(everything, suffix)))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
 	copied := f.copied()
@@ -282,7 +307,7 @@ func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	taken.mustHaveNoChanges()
 
 	other := strings.ToLower(suffix + "x")
-	fresh := f.beside(strings.ReplaceAll(copiedHCL(t, copied, false), suffix, other))
+	fresh := f.beside(strings.NewReplacer(suffix, other, signer, cases.NewAccountKey()).Replace(copiedHCL(t, copied, false)))
 	fresh.destroyLater()
 	// An import names an account and a subject, so Terraform does not know that it needs the export.
 	fresh.mustRun("apply", "-auto-approve", "-no-color", "-target=penstock_export.ask")
@@ -300,21 +325,21 @@ func (f *folder) mustOnlyImport(flags ...string) {
 	}
 }
 
-// checkWholeAccounts plans the console's "All of it as Terraform" for both accounts.
+// checkWholeAccounts plans the console's "All of it as Terraform" for each account.
 func (f *folder) checkWholeAccounts() {
-	state, both := f.resources(), ""
-	for _, address := range []string{"penstock_account.a", "penstock_account.b"} {
+	state, all := f.resources(), ""
+	for _, address := range []string{"penstock_account.a", "penstock_account.b", "penstock_account.login"} {
 		exported := console(f.t, nil, "whole-account", state[address]["id"].(string))
 		f.beside(exported).mustOnlyImport()
-		both += exported
+		all += exported
 	}
 	for _, k := range catalog.All() {
-		if k.Parent == catalog.Account && !strings.Contains(both, `resource "`+k.TypeName()+`"`) {
+		if k.Parent == catalog.Account && !strings.Contains(all, `resource "`+k.TypeName()+`"`) {
 			f.t.Errorf("no %s is exported", k.Name)
 		}
 	}
-	if strings.Count(both, `resource "penstock_consumer"`) != 2 || strings.Count(both, `resource "penstock_user"`) != 1 {
-		f.t.Errorf("want only the two configured consumers and the one user:\n%s", both)
+	if strings.Count(all, `resource "penstock_consumer"`) != 2 || strings.Count(all, `resource "penstock_user"`) != 2 {
+		f.t.Errorf("want only the two configured consumers and the two users:\n%s", all)
 	}
 }
 

@@ -34,6 +34,12 @@ resource "penstock_user" "u" {
 // UserKey is a public key whose seed nobody has.
 var UserKey = publicKey(nkeys.CreateUser)
 
+// NewAccountKey returns a public signing key whose seed nobody has.
+func NewAccountKey() string { return publicKey(nkeys.CreateAccount) }
+
+// CurveKey is a public encryption key whose seed nobody has.
+var CurveKey = publicKey(nkeys.CreateCurveKeys)
+
 func publicKey(create func() (nkeys.KeyPair, error)) string {
 	pair, err := create()
 	if err != nil {

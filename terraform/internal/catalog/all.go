@@ -7,6 +7,6 @@ func All() []*engine.Kind {
 	return []*engine.Kind{
 		Project, Account, SigningKeyGroup, User, Credential, UserRevocation, Stream, Consumer, KvBucket, KvEntry, ObjectBucket, SnapshotSchedule,
 		Export, Share, Import, StreamShare, EdgeSite, ServiceAccount, APIToken, RoleAssignment, BillingProfile, Subscription, Budget,
-		NotificationChannel, AlertRule, SSO, SignInPolicy, Connector, Schema, SchemaBindings, MqttDevice, MqttSettings,
+		NotificationChannel, AlertRule, SSO, SignInPolicy, Connector, Schema, SchemaBindings, MqttDevice, MqttSettings, AuthCallout,
 	}
 }

@@ -80,7 +80,8 @@ func putWhole(ctx context.Context, env *engine.Env, k *engine.Kind, values kind.
 	if err != nil {
 		return nil, err
 	}
-	delete(body, "organization_id")
+	parent, _ := kind.Find(k.Attrs, k.ParentAttr)
+	delete(body, parent.APIField())
 	return env.Client.Do(ctx, api.Call{Method: http.MethodPut, Path: path, Body: body, IfMatch: etag})
 }
 

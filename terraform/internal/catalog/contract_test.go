@@ -118,7 +118,7 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 			checks["GET"], checks["POST"], checks["DELETE"] = collection+"/latest", collection, item
 		case "mqtt_settings":
 			checks["PATCH"] = item
-		case "sso":
+		case "sso", "auth_callout":
 			checks["PUT"], checks["DELETE"] = item, item
 		case "budget":
 			checks["POST"], checks["PUT"], checks["DELETE"] = collection, item, item

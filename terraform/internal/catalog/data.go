@@ -17,6 +17,7 @@ func Data() []*engine.Data {
 		engine.ListOf(Stream, "streams", "All streams of an account, those of buckets left out.", streamState(), region()),
 		engine.DataOf(Consumer, "A consumer of a stream with its position.", consumerState()...),
 		engine.ListOf(Consumer, "consumers", "All consumers of a stream.", consumerState()...),
+		groupData(),
 		engine.ListOf(User, "users", "All users of an account."),
 		connectionInfo(),
 		regions(),

@@ -1,10 +1,19 @@
 package catalog
 
 import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
+
+// tenantKey is apart from public_key, so that a deleted line always shows and a generated configuration never pins the service's key.
+const tenantKey = "tenant_public_key"
 
 // SigningKeyGroup gives its users their rights.
 var SigningKeyGroup = &engine.Kind{
@@ -17,21 +26,77 @@ var SigningKeyGroup = &engine.Kind{
 	NameField:    "name",
 	Identity:     []string{"id"},
 	CreateSchema: "SigningKeyGroupCreate", PatchSchema: "SigningKeyGroupPatch", ObjectSchema: "SigningKeyGroup",
-	DryRun:  true,
-	Example: "such as acme/prod/orders/services",
-	Shape:   flattenSync,
-	Hidden:  engine.Hidden{What: "The signing key", Field: "public_key"},
+	DryRun:   true,
+	Example:  "such as acme/prod/orders/services",
+	Validate: validateGroup,
+	Plan:     planGroup,
+	Shape:    shapeGroup,
+	Finish:   finishGroup,
+	Hidden:   engine.Hidden{What: "The signing key", Field: "public_key"},
 	Attrs: append(append([]kind.Attr{
 		id("`skg_…`"),
 		slug("Name, unique in the account"),
 		account(kind.Refused, "group"),
 		description(),
 		scope(),
+		{Name: tenantKey, Field: "public_key", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.AccountKey, Normalize: strings.TrimSpace,
+			Doc: "A key with which you sign user JWTs yourself; the group then takes no `penstock_user`. **Changing or deleting the line disconnects the key's users, and the account never takes that key back**, not even with `-replace`. To rotate, add a second group first"},
+		{Name: "unscoped", Type: kind.Bool, Mode: kind.Optional, Change: kind.Replaced,
+			Doc: "Whether each JWT sets its own permissions, instead of `scope`. Only an admin can choose this, and only for a tenant-held key. A change needs a new key"},
 		destructive("group"),
+		computed("key_holder", kind.String, "Who holds the secret key: `service` or `tenant`"),
 		{Name: "public_key", Type: kind.String, Mode: kind.Computed, Doc: "Current public signing key (`A…`)"},
 		{Name: "user_count", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Users of the group"},
 		timeouts(),
 	}, synced()...), stamps()...),
+}
+
+func validateGroup(config kind.Values) []engine.Fault {
+	switch {
+	case config["unscoped"] != true:
+	case config[tenantKey] == nil:
+		return []engine.Fault{{Attr: "unscoped", Text: "Only a key that you hold can be unscoped. Set tenant_public_key."}}
+	case known(config, "scope"):
+		return []engine.Fault{{Attr: "scope", Text: "A scope has no effect on an unscoped key. Remove scope or unscoped."}}
+	}
+	return nil
+}
+
+func planGroup(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
+	users, _ := step.State["user_count"].(int64)
+	tenantHeld, newKey := step.State["key_holder"] == "tenant", changes(step, tenantKey)
+	switch {
+	case tenantHeld && !newKey && changes(step, "unscoped"):
+		return errors.New("changing unscoped needs a new tenant_public_key: the group is replaced, and an account never takes a removed key back")
+	case tenantHeld && kind.IsUnknown(step.Plan[tenantKey]):
+		step.Warnings = append(step.Warnings, "tenant_public_key is not known until the apply, so the group is replaced. "+
+			"An account never takes a removed key back. If the key may stay the same, apply its source first with -target.")
+	case newKey && users > 0 && step.State[tenantKey] == nil && step.Plan["allow_destructive_replace"] != true:
+		return errors.New("tenant_public_key needs a new group, and this one has users. Add another group for the key")
+	}
+	return nil
+}
+
+// shapeGroup drops what a configuration leaves out: the scope of an unscoped group, and `unscoped` of any other.
+func shapeGroup(object api.Object) api.Object {
+	if object["unscoped"] == true {
+		return with(flattenSync(object), "template", nil)
+	}
+	return with(flattenSync(object), "unscoped", nil)
+}
+
+func finishGroup(values kind.Values, object api.Object) {
+	if object["key_holder"] != "tenant" {
+		values[tenantKey] = nil
+	}
+}
+
+// groupData shows a group as the API does, with either holder's key in public_key.
+func groupData() *engine.Data {
+	group := *SigningKeyGroup
+	group.Shape = flattenSync
+	group.Attrs = slices.DeleteFunc(slices.Clone(group.Attrs), func(a kind.Attr) bool { return a.Name == tenantKey })
+	return engine.DataOf(&group, "A signing-key group, by id or by name in its account.")
 }
 
 func scope() kind.Attr {

@@ -188,7 +188,15 @@ var (
 	UserKeyOrAll = keyRule{prefix: nkeys.PrefixByteUser, what: "A public user nkey (`U…`), or `*` for all users", star: true}
 	// AccountKey is a public account nkey.
 	AccountKey = keyRule{prefix: nkeys.PrefixByteAccount, what: "A public account nkey (`A…`)"}
+	// CurveKey is a public key for encryption.
+	CurveKey = keyRule{prefix: nkeys.PrefixByteCurve, what: "A public curve key (`X…`)"}
 )
+
+// SeedFault is the fault of a key field that holds a seed.
+const SeedFault = "This is a seed, a secret. Make a new pair and give its public key: the seed may be in a log or in version control now."
+
+// seedForm matches a seed that may be cut short, or a whole one inside a file.
+var seedForm = regexp.MustCompile(`(?i)^S.{49}|S[OAUNCX][A-Z2-7]{56}`)
 
 func (k keyRule) Describe() string { return k.what }
 
@@ -196,12 +204,18 @@ func (k keyRule) Fault(value string) string {
 	if k.star && value == "*" {
 		return ""
 	}
-	// A seed must not be repeated in a message.
-	if strings.HasPrefix(value, "S") && len(value) >= 50 {
-		return "This is a seed, a secret. Give the public key that belongs to it, and make a new pair: the seed may be in a log now."
+	compact := strings.Join(strings.Fields(value), "")
+	if seedForm.MatchString(compact) {
+		return SeedFault
 	}
-	if nkeys.Prefix(value) != k.prefix || !nkeys.IsValidPublicUserKey(value) && !nkeys.IsValidPublicAccountKey(value) {
-		return fmt.Sprintf("%q does not fit: %s.", value, lowerFirst(k.what))
+	// No message repeats the value, which may be a damaged seed.
+	clean := strings.ToUpper(compact)
+	if nkeys.Prefix(clean) != k.prefix || !nkeys.IsValidPublicKey(clean) {
+		return fmt.Sprintf("The value does not fit: %s.", lowerFirst(k.what))
+	}
+	// nkeys skips line breaks, so released configurations may have them.
+	if nkeys.Prefix(value) != k.prefix {
+		return "Write the key in upper case and without spaces."
 	}
 	return ""
 }

@@ -52,3 +52,26 @@ func TestSeedIsNotRepeated(t *testing.T) {
 		t.Error("a damaged key is taken")
 	}
 }
+
+func TestPastedKeysNameTheirFault(t *testing.T) {
+	for rule, create := range map[keyRule]func() (nkeys.KeyPair, error){AccountKey: nkeys.CreateAccount, CurveKey: nkeys.CreateCurveKeys} {
+		pair, _ := create()
+		raw, _ := pair.Seed()
+		public, _ := pair.PublicKey()
+		seed := string(raw)
+		for _, pasted := range []string{seed, " " + seed, strings.ToLower(seed), seed[:20] + " " + seed[20:], seed[:55], public + "\n" + seed, "---BEGIN---\n" + seed + "\n---END---"} {
+			if fault := rule.Fault(pasted); fault != SeedFault {
+				t.Errorf("%q gives %q", pasted, fault)
+			}
+		}
+		if fault := rule.Fault(seed[1:]); fault == "" || strings.Contains(fault, seed[1:]) {
+			t.Errorf("a damaged seed gives %q", fault)
+		}
+		if fault := rule.Fault(" " + strings.ToLower(public)); !strings.Contains(fault, "upper case") {
+			t.Errorf("a key in lower case gives %q", fault)
+		}
+		if fault := rule.Fault(public) + rule.Fault(public+"\n"); fault != "" {
+			t.Error(fault)
+		}
+	}
+}

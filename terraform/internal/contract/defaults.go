@@ -19,6 +19,11 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 		limits := s.doc.SynthObject(s.doc.Schema("AccountLimits"))
 		limits["jetstream"] = s.unlimited()
 		return map[string]any{"limits": limits, "home_region": "default", "regions": []any{"default"}, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCY5SN"}
+	case "SigningKeyGroup":
+		if x.body["public_key"] != nil {
+			return map[string]any{"key_holder": "tenant"}
+		}
+		return map[string]any{"key_holder": "service", "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCY5SN"}
 	case "User":
 		return map[string]any{"rate_limits": noRates()}
 	case "Budget":

@@ -325,6 +325,9 @@ func (s *Server) special(x *exchange) (int, map[string]any, bool) {
 		}
 		s.bump(found)
 		return 200, found.body, true
+	case x.op.method == http.MethodPut && strings.HasSuffix(x.op.template, "/auth-callout"):
+		status, body := s.putCallout(x)
+		return status, body, true
 	case x.op.method == http.MethodPut:
 		status, body := s.putEntry(x)
 		return status, body, true

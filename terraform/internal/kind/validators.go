@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types/basetypes"
 
+	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/quantity"
 )
 
@@ -40,7 +41,10 @@ func (r rule) ValidateString(_ context.Context, req validator.StringRequest, res
 	if req.ConfigValue.IsNull() || req.ConfigValue.IsUnknown() {
 		return
 	}
-	if fault := r.fault(req.ConfigValue.ValueString()); fault != "" {
+	if fault := r.fault(req.ConfigValue.ValueString()); fault == check.SeedFault {
+		// Terraform would print the attribute's source line with an error that has a path.
+		resp.Diagnostics.AddError("Invalid "+r.attr.Name, fault)
+	} else if fault != "" {
 		resp.Diagnostics.AddAttributeError(req.Path, "Invalid "+r.attr.Name, fault)
 	}
 }

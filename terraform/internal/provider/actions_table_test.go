@@ -18,6 +18,8 @@ import (
 var expected = map[string]string{
 	"project.organization": "error", "account.project": "error",
 	"signing_key_group.account": "error", "user.signing_key_group": "error",
+	"signing_key_group.tenant_public_key": "replace", "signing_key_group.unscoped": "replace",
+	"auth_callout.account": "replace", "auth_callout.service_user": "replace",
 	"credential.user":         "replace",
 	"user_revocation.account": "error", "user_revocation.public_key": "error", "user_revocation.before": "error", "user_revocation.reason": "error",
 	"stream.account": "error", "stream.name": "error", "stream.storage": "error", "stream.allow_msg_counter": "error", "stream.persist_mode": "error",

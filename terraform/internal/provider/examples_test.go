@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
+	"github.com/penstock/terraform-provider-penstock/internal/cases"
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
@@ -25,7 +26,7 @@ func TestExamplesOfAllKindsApplyTogether(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all.Write(content)
+		all.WriteString(cases.WithCalloutKeys(string(content)))
 	}
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", all.String())},

@@ -1,0 +1,2 @@
+#!/bin/sh
+terraform import penstock_auth_callout.example 'acme/prod/login'
