@@ -1498,7 +1498,7 @@ export interface paths {
         put?: never;
         /**
          * Revoke JWTs of a user key
-         * @description Also for JWTs that you signed yourself. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.
+         * @description Also for JWTs that you signed yourself, whose user then needs a new key. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.
          */
         post: operations["createRevocation"];
         delete?: never;
@@ -9277,6 +9277,7 @@ export interface components {
             connected: components["schemas"]["OnboardingConnected"];
             published: components["schemas"]["OnboardingStep"];
             stream_created: components["schemas"]["OnboardingStep"];
+            /** @description Also true in an account with your own signing key, since the steps follow only issued credentials. */
             dismissed: boolean;
         };
         OnboardingConnected: {

@@ -436,6 +436,7 @@ class OperationMatrixTest extends ApiTest {
                 .path()
                 .replace("/me/tokens/{token}", "/me/tokens/" + ids.get("personal"))
                 .replaceAll("(/schema-registry/.*)\\{subject}", "$1orders")
+                .replace("{account}/auth-callout", "{exporter}/auth-callout")
                 .replace("/counters/{subject}", "/counters/s.counter");
         for (Map.Entry<String, String> id : ids.entrySet()) {
             out = out.replace("{" + id.getKey() + "}", id.getValue());

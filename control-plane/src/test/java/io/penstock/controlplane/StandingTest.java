@@ -39,7 +39,7 @@ class StandingTest extends PlanTest {
             + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
 
     private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
-            "registerSchema|setRegistry.*|putSchemaBindings|"
+            "registerSchema|setRegistry.*|putSchemaBindings|putAuthCallout|"
                     + "(update|rotate).*|(pause|resume|reset|unpin)Consumer|(pause|resume|reset)Connector|deleteRevocation|redriveDeadLetters|promoteMirror");
 
     private static final Set<String> OF_NO_ORGANISATION = Set.of(

@@ -136,7 +136,7 @@ class StreamPolicyTest extends ApiTest {
 
     private static AccountService.ClientChange change(String account, String id, String action, long dropped) {
         return new AccountService.ClientChange(
-                account, id, Instant.now(), action, "KV_conf", "", "UKEY", "app", "10.0.0.1", "", 0, "", dropped);
+                account, id, Instant.now(), action, "KV_conf", "", "UKEY", "app", "10.0.0.1", "", 0, "", dropped, null);
     }
 
     private static List<String> clientActions(Tenant tenant) {

@@ -38,6 +38,11 @@ public class TestingNodeQuestions implements NodeQuestions {
                         .put("out_messages", 0));
     }
 
+    /** Says how the account's connection logged in. */
+    public void signedBy(String accountId, String login, String issuerKey) {
+        open.get(accountId).put("login", login).put("issuer_key", issuerKey);
+    }
+
     public void disconnect(String accountId) {
         open.remove(accountId);
     }

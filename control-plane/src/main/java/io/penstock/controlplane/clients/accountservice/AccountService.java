@@ -122,6 +122,7 @@ public interface AccountService {
      * @param action such as `stream.delete`; `dropped` stands for `dropped` changes above the account's bound
      * @param user public key of the client's credential
      * @param errorCode the JetStream error of a refused request, otherwise 0
+     * @param login `tenant_key` or `callout` if the tenant chose the user's name and key, otherwise null
      */
     record ClientChange(
             String accountId,
@@ -136,7 +137,8 @@ public interface AccountService {
             String clientName,
             int errorCode,
             String error,
-            long dropped) {
+            long dropped,
+            String login) {
         ClientChange inAccount(String account) {
             return new ClientChange(
                     account,
@@ -151,7 +153,8 @@ public interface AccountService {
                     clientName,
                     errorCode,
                     error,
-                    dropped);
+                    dropped,
+                    login);
         }
     }
 
@@ -168,6 +171,7 @@ public interface AccountService {
     /** Makes a new key and keeps the previous one for a while. */
     GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds);
 
+    /** Nothing happens for a group that account-service never accepted. */
     void deleteGroup(Reason why, String accountId, String groupId);
 
     Sentinel putCallout(Reason why, String accountId, CalloutSpec spec);

@@ -101,7 +101,11 @@ public class HttpAccountService implements AccountService {
 
     @Override
     public void deleteGroup(Reason why, String accountId, String groupId) {
-        await(why, api.deleteGroup(why, accountId, groupId));
+        await(
+                why,
+                api.deleteGroup(why, accountId, groupId)
+                        .onFailure(failed -> failed instanceof Refusal refusal && refusal.status == 404)
+                        .recoverWithNull());
     }
 
     @Override
@@ -271,10 +275,12 @@ public class HttpAccountService implements AccountService {
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
 
+        private final int status;
         private final ProblemException problem;
 
         Refusal(int status, JsonNode body) {
             super(status + " " + body.path("code").asText(""));
+            this.status = status;
             this.problem = status >= 500 ? null : problem(status, body);
         }
 
@@ -290,6 +296,7 @@ public class HttpAccountService implements AccountService {
                         "nodes_outdated",
                         "tenant_held_key",
                         "auth_callout_enabled",
+                        "too_many_credentials",
                         "too_many_revocations" -> ErrorCode.STATE_CONFLICT;
                 default -> ErrorCode.DEPENDENCY_FAILED;
             };

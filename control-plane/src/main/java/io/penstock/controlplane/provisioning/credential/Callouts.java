@@ -153,7 +153,7 @@ class Callouts {
         }
         Stream.concat(Stream.of(account), spec.targetAccountIds().stream())
                 .distinct()
-                .filter(id -> groups.count("accountId = ?1 and tenantHeld = true", id) == 0)
+                .filter(id -> groups.countTenantHeld(id) == 0)
                 .forEach(id -> warnings.add("The account " + accounts.any(scope, id).name
                         + " has no signing-key group with your own key, so the service cannot sign for it."));
         return warnings.toArray(String[]::new);

@@ -327,10 +327,10 @@ public class GroupResource {
                     var outcome = Outcome.deleted(views.group(removable(scope, id, ifMatch)));
                     return group.tenantHeld
                             ? outcome.warning(
-                                    "Every user that this key signed is disconnected, and an auth callout service can no longer sign with it.",
-                                    "The key cannot be added to this account again.")
+                                    "Every user that this key signed is disconnected, and an auth callout service can no longer sign with it.")
                             : outcome;
                 }))
+                .then(_ -> tenantGroups.afterDeletion(group))
                 .noContent();
     }
 

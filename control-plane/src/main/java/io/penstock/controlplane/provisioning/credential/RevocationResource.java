@@ -120,7 +120,7 @@ public class RevocationResource {
             id = "createRevocation",
             summary = "Revoke JWTs of a user key",
             description =
-                    "Also for JWTs that you signed yourself. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.",
+                    "Also for JWTs that you signed yourself, whose user then needs a new key. A callout user has a new key at each login, so revoking it ends only that session. In an account with an auth callout, `*` also replaces the sentinel.",
             dryRun = true,
             parameters = "IdemKey")
     @Returns(

@@ -100,7 +100,7 @@ class TenantGroups {
                     ErrorCode.STATE_CONFLICT,
                     "The account already uses this key. Generate a new key pair for the group.");
         }
-        if (groups.count("accountId = ?1 and tenantHeld = true", account) >= MAX_PER_ACCOUNT) {
+        if (groups.countTenantHeld(account) >= MAX_PER_ACCOUNT) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
                             "An account has at most " + MAX_PER_ACCOUNT
@@ -123,6 +123,7 @@ class TenantGroups {
         } catch (RuntimeException failed) {
             if (failed instanceof ProblemException problem && AccountService.refused(problem)) {
                 remove(group, problem);
+                afterDeletion(group);
                 throw problem;
             }
             LOG.warnf("the key of group %s is registered later: %s", group.id, failed.toString());
@@ -130,8 +131,7 @@ class TenantGroups {
     }
 
     private void remove(GroupEntity group, ProblemException refusal) {
-        // The reconciler sends the group too, and its call may have been accepted.
-        accountService.deleteGroup(caller.reason("signing_key_group.delete"), group.accountId, group.id);
+
         commands.commit(group.accountId, _ -> {
             groups.deleteById(group.id);
             locator.remove(group.id);
@@ -141,5 +141,12 @@ class TenantGroups {
                             "/v1/signing-key-groups/" + group.id,
                             Map.of("name", group.name, "reason", refusal.getMessage()));
         });
+    }
+
+    /** Removes a key that the reconciler registered for the first time just before its row was deleted. */
+    void afterDeletion(GroupEntity group) {
+        if (group.awaitsRegistration()) {
+            accountService.deleteGroup(caller.reason("signing_key_group.delete"), group.accountId, group.id);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
@@ -16,6 +17,7 @@ import io.penstock.controlplane.provisioning.credential.IssuanceRepository;
 import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
@@ -40,6 +42,7 @@ import org.jboss.logging.Logger;
 public class OnboardingResource {
     private static final Logger LOG = Logger.getLogger(OnboardingResource.class);
 
+    private final GroupRepository groups;
     private final RequestInfo request;
     private final Caller caller;
     private final AccountRepository accounts;
@@ -57,7 +60,9 @@ public class OnboardingResource {
             LedgerMirror ledger,
             JetStream jetStream,
             Commands commands,
-            Clock clock) {
+            Clock clock,
+            GroupRepository groups) {
+        this.groups = groups;
         this.request = request;
         this.caller = caller;
         this.accounts = accounts;
@@ -89,9 +94,11 @@ public class OnboardingResource {
             OnboardingConnected connected,
             OnboardingStep published,
             OnboardingStep streamCreated,
+
+            @Doc("Also true in an account with your own signing key, since the steps follow only issued credentials.")
             boolean dismissed) {}
 
-    private record Facts(AccountEntity account, List<IssuanceEntity> issued) {}
+    private record Facts(AccountEntity account, List<IssuanceEntity> issued, boolean signsOwnUsers) {}
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
@@ -99,7 +106,9 @@ public class OnboardingResource {
     public Onboarding get(@PathParam("account") String id) {
         AccountEntity account = caller.onResource(id, scope -> accounts.get(request.authorize(scope), id));
         ledger.refresh(account.orgId, id);
-        Facts facts = caller.onResource(id, scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id)));
+        Facts facts = caller.onResource(
+                id,
+                scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id), groups.countTenantHeld(id) > 0));
         return view(facts, streams(id));
     }
 
@@ -154,7 +163,7 @@ public class OnboardingResource {
                                 first.userName),
                 new OnboardingStep(published, stored),
                 new OnboardingStep(stream != null, stream),
-                facts.account().onboardingDismissedAt != null);
+                facts.account().onboardingDismissedAt != null || facts.signsOwnUsers());
     }
 
     private static Instant earliest(Stream<String> times) {

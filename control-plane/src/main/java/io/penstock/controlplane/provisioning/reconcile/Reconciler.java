@@ -28,6 +28,7 @@ import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.penstock.support.job.Backoff;
+import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -262,7 +263,7 @@ public class Reconciler {
 
     private GroupStatus push(Reason why, GroupEntity group, PermissionSet defaults) {
         JsonNode template = scopes.forBroker(factory.template(group).orPermissions(defaults));
-        return accountService.putGroup(
+        GroupStatus status = accountService.putGroup(
                 why,
                 group.accountId,
                 group.id,
@@ -272,6 +273,14 @@ public class Reconciler {
                         template,
                         group.tenantHeld ? group.publicKey : null,
                         group.tenantHeld ? group.unscoped : null));
+        if (group.awaitsRegistration() && tenancy.runAs(group.orgId, _ -> groups.count("id", group.id)) == 0) {
+            accountService.deleteGroup(why, group.accountId, group.id);
+        } else if (group.tenantHeld && status.publicKey() == null) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "This key was removed before the service was restored from a backup. Delete the group.");
+        }
+        return status;
     }
 
     /**

@@ -123,6 +123,10 @@ class ClientChanges {
 
     private static Audit.Client client(ClientChange change) {
         String name = change.userName().isEmpty() ? change.user() : change.userName();
+        if (change.login() != null && !change.login().isEmpty()) {
+            // The tenant's JWT can carry the name and key of an issued user.
+            name += "callout".equals(change.login()) ? " (auth callout)" : " (own signing key)";
+        }
         return new Audit.Client(
                 change.user(),
                 name.isEmpty() ? "NATS clients" : name,

@@ -50,4 +50,9 @@ public class GroupEntity extends TenantEntity {
                 ? Map.of("name", name, "key_holder", "tenant", "public_key", publicKey, "unscoped", unscoped)
                 : Map.of("name", name);
     }
+
+    /** Whether account-service may not know the tenant's key yet, and so could not remember its deletion. */
+    public boolean awaitsRegistration() {
+        return tenantHeld && keyVersion == null;
+    }
 }

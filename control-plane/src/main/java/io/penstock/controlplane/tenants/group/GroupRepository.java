@@ -28,4 +28,8 @@ public class GroupRepository extends TenantRepository<GroupEntity> {
         }
         return group;
     }
+
+    public long countTenantHeld(String accountId) {
+        return count("accountId = ?1 and tenantHeld = true", accountId);
+    }
 }

@@ -107,6 +107,16 @@ class HttpAccountServiceTest {
     }
 
     @Test
+    void deletingAnUnknownGroupSucceedsButAnotherRefusalDoesNot() {
+        replies.add(new Reply(404, "{}"));
+        replies.add(new Reply(409, "{}"));
+        AccountService client = client(PATIENCE);
+
+        client.deleteGroup(WHY, "a", "g");
+        assertThatThrownBy(() -> client.deleteGroup(WHY, "a", "g")).isInstanceOf(ProblemException.class);
+    }
+
+    @Test
     void followsTheLedgersCursor() {
         replies.add(new Reply(200, "{\"data\":[{\"issuance_id\":\"i2\"}],\"next_cursor\":\"c\"}"));
         replies.add(new Reply(200, "{\"data\":[{\"issuance_id\":\"i1\"}],\"next_cursor\":null}"));
@@ -123,6 +133,7 @@ class HttpAccountServiceTest {
     @CsvSource(delimiter = '|', textBlock = """
             422 | {"code":"validation_failed","detail":"too long"} | VALIDATION_FAILED     | too long
             409 | {"code":"version_mismatch"}                      | OPERATION_IN_PROGRESS | (account-service: version_mismatch).
+            409 | {"code":"nodes_outdated","detail":"node-b"}      | STATE_CONFLICT        | node-b
             404 | ''                                               | DEPENDENCY_FAILED     | (account-service: 404).
             302 | ''                                               | DEPENDENCY_FAILED     | (account-service: 302).
             """)
