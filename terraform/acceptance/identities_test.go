@@ -49,12 +49,11 @@ func TestAccAuthCalloutExample(t *testing.T) {
 	f.beside(fmt.Sprintf(imports, callout["id"], group["id"])).mustOnlyImport("-generate-config-out=generated.tf")
 
 	// The new key ends in a line break, as it does when it is read from a file.
-	key := cases.NewAccountKey()
-	scoped, plain := apply("unscoped ", "# ", "xkey ", "# ", "var.callout_keys.users", `"`+key+`\n"`)
-	if scoped["unscoped"] != false || scoped["public_key"] != key || plain["sentinel_jwt"] != callout["sentinel_jwt"] {
+	scoped, plain := apply("unscoped ", "# ", "xkey ", "# ", "var.callout_keys.answers", `"`+cases.NewAccountKey()+`\n"`)
+	if scoped["unscoped"] != false || scoped["public_key"] != group["public_key"] || plain["sentinel_jwt"] != callout["sentinel_jwt"] {
 		t.Errorf("changed to %v and %v", scoped, plain)
 	}
-	if held, _ := apply("tenant_public_key ", "# ", "target_accounts ", "# "); held["key_holder"] != "service" || held["public_key"] == key {
+	if held, _ := apply("tenant_public_key ", "# ", "target_accounts ", "# "); held["key_holder"] != "service" || held["public_key"] == group["public_key"] {
 		t.Errorf("without its key, the group is %v", held)
 	}
 	must(t, gone(client, fmt.Sprint("/v1/signing-key-groups/", scoped["id"])))

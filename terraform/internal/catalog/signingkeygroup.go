@@ -40,9 +40,9 @@ var SigningKeyGroup = &engine.Kind{
 		description(),
 		scope(),
 		{Name: tenantKey, Field: "public_key", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.AccountKey, Normalize: strings.TrimSpace,
-			Doc: "A key with which you sign user JWTs yourself; the group then takes no `penstock_user`. **Changing or deleting the line disconnects the key's users, and the account never takes that key back**, not even with `-replace`. To rotate, add a second group first"},
+			Doc: "A key with which you sign user JWTs yourself; the group then takes no `penstock_user`. **Changing or deleting the line disconnects the key's users.** To rotate, add a second group first"},
 		{Name: "unscoped", Type: kind.Bool, Mode: kind.Optional, Change: kind.Replaced,
-			Doc: "Whether each JWT sets its own permissions, instead of `scope`. Only an admin can choose this, and only for a tenant-held key. A change needs a new key"},
+			Doc: "Whether each JWT sets its own permissions, instead of `scope`. Only an admin can choose this, and only for a tenant-held key"},
 		destructive("group"),
 		computed("key_holder", kind.String, "Who holds the secret key: `service` or `tenant`"),
 		{Name: "public_key", Type: kind.String, Mode: kind.Computed, Doc: "Current public signing key (`A…`)"},
@@ -64,14 +64,7 @@ func validateGroup(config kind.Values) []engine.Fault {
 
 func planGroup(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 	users, _ := step.State["user_count"].(int64)
-	tenantHeld, newKey := step.State["key_holder"] == "tenant", changes(step, tenantKey)
-	switch {
-	case tenantHeld && !newKey && changes(step, "unscoped"):
-		return errors.New("changing unscoped needs a new tenant_public_key: the group is replaced, and an account never takes a removed key back")
-	case tenantHeld && kind.IsUnknown(step.Plan[tenantKey]):
-		step.Warnings = append(step.Warnings, "tenant_public_key is not known until the apply, so the group is replaced. "+
-			"An account never takes a removed key back. If the key may stay the same, apply its source first with -target.")
-	case newKey && users > 0 && step.State[tenantKey] == nil && step.Plan["allow_destructive_replace"] != true:
+	if users > 0 && step.State[tenantKey] == nil && changes(step, tenantKey) && step.Plan["allow_destructive_replace"] != true {
 		return errors.New("tenant_public_key needs a new group, and this one has users. Add another group for the key")
 	}
 	return nil

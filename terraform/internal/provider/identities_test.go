@@ -10,8 +10,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/penstock/terraform-provider-penstock/internal/cases"
-	"github.com/penstock/terraform-provider-penstock/internal/catalog"
-	"github.com/penstock/terraform-provider-penstock/internal/kind"
 	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
@@ -30,20 +28,12 @@ func TestTenantKeyIsTrustedOnlyWhileConfigured(t *testing.T) {
 		{Config: f.with(scoped, first+"unscoped = true\nscope = { bearer = true }"), ExpectError: regexp.MustCompile("no effect")},
 		{Config: f.with(scoped, first+"unscoped = true")},
 		{ResourceName: address, ImportState: true, ImportStateVerify: true},
-		{Config: f.with(scoped, first), ExpectError: regexp.MustCompile("needs a new tenant_public_key")},
-		replaced(fmt.Sprintf("tenant_public_key = %q", cases.NewAccountKey()), "unscoped", "false"),
+		replaced(first, "unscoped", "false"),
 		replaced(second+"unscoped = false", "public_key", `"`+key+`"`),
 		replaced("", "key_holder", `"service"`),
 		{PreConfig: addUser, Config: f.with(scoped, first), ExpectError: regexp.MustCompile("has users")},
 		{Config: f.with(scoped, ""), PlanOnly: true},
 	}})
-}
-
-func TestUnknownTenantKeyWarnsOfItsRemoval(t *testing.T) {
-	state := kind.Values{"id": "id", "key_holder": "tenant", "tenant_public_key": cases.NewAccountKey()}
-	if said := warnings(t, serve(t), catalog.SigningKeyGroup, state, kind.Values{"tenant_public_key": kind.Unknown}, nil); !strings.Contains(said, "removed key") {
-		t.Errorf("the plan says %q", said)
-	}
 }
 
 func TestCalloutClearsDeletedLinesAndOverwritesNoOther(t *testing.T) {
