@@ -27,7 +27,8 @@ export function CalloutDialog({ callout, onClose }: Props) {
   const [xkey, setXkey] = useState(callout?.xkey ?? '');
   const [targets, setTargets] = useState(callout?.target_account_ids ?? []);
   const save = useWrite({
-    changes: ['callout'],
+    // A new target may have had no public key when the accounts were last read.
+    changes: ['callout', 'tree'],
     send: (service_user_id: string) =>
       api.PUT('/v1/accounts/{account}/auth-callout', {
         params: { path: { account }, header: callout ? { 'If-Match': callout.etag } : {} },

@@ -9,9 +9,9 @@ import { Empty } from '../ui/states';
 function Step({ title, met, children }: { title: string; met: boolean; children: React.ReactNode }) {
   return (
     <li>
-      <p className="line bold">
-        <StateMark state={met ? 'steady' : 'stale'} hidden={met ? 'Done:' : 'To do:'} />
-        {title}
+      <p className="line wrap">
+        <span className="bold">{title}</span>
+        <StateMark state={met ? 'steady' : 'stale'}>{met ? 'done' : 'needed'}</StateMark>
       </p>
       <p className="small ink2">{children}</p>
     </li>

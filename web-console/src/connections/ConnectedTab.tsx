@@ -132,7 +132,7 @@ export function ConnectedTab() {
 function Filters() {
   const { search, change } = useAddress();
   return (
-    <div className="toolbar with-fields">
+    <div className="toolbar with-fields connection-filters">
       <AddressField label="Search" placeholder="Name, user, address" value={search.q} onChange={(q) => change({ q })} />
       <UserField none="All users" />
       <AddressField

@@ -27,7 +27,7 @@ export function GroupKeyFields({ value, onChange }: Props) {
         ]}
         help={
           value
-            ? 'You keep the seed and sign user JWTs yourself. The key and its scope cannot be changed later.'
+            ? 'You keep the seed and sign user JWTs yourself. The key, and whether it is scoped, cannot be changed later.'
             : 'Penstock issues the credentials of this group.'
         }
       />
@@ -53,7 +53,7 @@ export function GroupKeyFields({ value, onChange }: Props) {
             help={
               value.unscoped
                 ? 'Each JWT sets its own permissions, so whoever has the seed can read, write and delete all data in this account. Use it for a callout service that computes permissions.'
-                : 'Every user gets the permissions below. A subject such as users.{{tag(id)}}.> is filled in from the JWT’s tags.'
+                : 'Every user gets the permissions below. A subject such as users.{{tag(id)}}.> is filled in from the JWT’s tags. Presets share one inbox: to keep replies private, use only custom rules, with _INBOX.{{tag(id)}}.> for subscribing.'
             }
           />
         </>

@@ -87,7 +87,7 @@ export function RevocationsTab({ account, query, issuances, blocked }: Props) {
                     <td className="num ink2">
                       <Exact value={fromNow(row.before, now)} exact={exactTime(row.before, zone)} />
                     </td>
-                    <td className="num ink2 from-desk">{row.valid_until ? <Exact value={fromNow(row.valid_until, now)} exact={exactTime(row.valid_until, zone)} /> : <span className="ink3">lifted</span>}</td>
+                    <td className="num ink2 from-desk">{row.valid_until ? <Exact value={fromNow(row.valid_until, now)} exact={exactTime(row.valid_until, zone)} /> : <span className="ink3">–</span>}</td>
                     <td className="ink2 from-desk from-1060">{row.reason || <span className="ink3">–</span>}</td>
                     <td className="num">
                       <span className="line row-actions">

@@ -1,8 +1,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { api, body } from '../api/client';
 import { asApiError } from '../api/error';
+import { useAccount } from '../api/queries';
 import type { SigningKeyGroup } from '../api/types';
-import { useHere } from '../frame/here';
 import { saveFile } from '../lib/save-file';
 import { Button } from '../ui/Button';
 import { CodeTabs } from '../ui/Code';
@@ -13,7 +13,7 @@ import { signSnippets } from './sign-snippets';
 
 /** What a tenant needs to sign users with the key of a group that it holds. */
 export function SignUserDialog({ group, onClose }: { group: SigningKeyGroup; onClose: () => void }) {
-  const accountKey = useHere().account.public_key ?? '';
+  const accountKey = useAccount(group.account_id).data?.public_key ?? '';
   const download = useMutation({
     mutationFn: () => api.GET('/v1/accounts/{account}/jwt', { params: { path: { account: group.account_id } } }),
     onSuccess: (answer) => saveFile('account.jwt', new Blob([body(answer).jwt])),
