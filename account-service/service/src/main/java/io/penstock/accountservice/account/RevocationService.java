@@ -127,7 +127,7 @@ public class RevocationService {
      * stay: nobody can say when their tokens expire. A tenant-held key can sign for any user key, so with one only
      * connectors' revocations are dropped. True when the claims changed.
      */
-    boolean prune(String accountId) {
+    public boolean prune(String accountId) {
         List<RevocationEvent> pruned = Transaction.call(() -> {
             AccountEntity account = accounts.lock(accountId).orElseThrow();
             long now = clock.instant().getEpochSecond();

@@ -1,5 +1,8 @@
 package io.penstock.accountservice.changes;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.accountservice.store.ClientText;
 import java.time.Instant;
@@ -15,6 +18,8 @@ import java.util.UUID;
  * @param clientName what the client calls itself
  * @param errorCode the JetStream error of a refused request, otherwise 0
  * @param dropped how many events a {@link #DROPPED} stands for
+ * @param issuerKey the key that signed the user; not stored
+ * @param login null for a credential that this service issued
  */
 public record ClientChange(
         String id,
@@ -28,7 +33,17 @@ public record ClientChange(
         String clientName,
         int errorCode,
         String error,
-        long dropped) {
+        long dropped,
+        @JsonIgnore String issuerKey,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Login login) {
+    /** The logins in which the tenant chooses the user's key and name. */
+    public enum Login {
+        @JsonProperty("tenant_key")
+        TENANT_KEY,
+        @JsonProperty("callout")
+        CALLOUT
+    }
+
     /** The action of an event that stands for others which were above the account's bound. */
     public static final String DROPPED = "dropped";
 
@@ -50,11 +65,32 @@ public record ClientChange(
                 text(client, "name"),
                 event.at("/error/err_code").asInt(),
                 text(event.path("error"), "description"),
-                0);
+                0,
+                text(client, "issuer_key"),
+                null);
     }
 
     static ClientChange dropped(long count, Instant time) {
-        return new ClientChange(UUID.randomUUID().toString(), time, DROPPED, "", "", "", "", "", "", 0, "", count);
+        return new ClientChange(
+                UUID.randomUUID().toString(), time, DROPPED, "", "", "", "", "", "", 0, "", count, "", null);
+    }
+
+    ClientChange withLogin(Login other) {
+        return new ClientChange(
+                id,
+                time,
+                action,
+                stream,
+                consumer,
+                user,
+                userName,
+                host,
+                clientName,
+                errorCode,
+                error,
+                dropped,
+                issuerKey,
+                other);
     }
 
     /** Whether stored messages or a consumer's position were lost by it. */
