@@ -226,8 +226,12 @@ class IdentitiesTest extends ApiTest {
                         .status())
                 .isEqualTo(403);
         assertThat(put(admin, Map.of("service_user_id", service)).status()).isEqualTo(200);
-        assertThat(once(tenant.join(base, "developer", null), issue, Map.of()).text("params.permission"))
-                .isEqualTo("signing_keys:write");
+        ApiClient developer = tenant.join(base, "developer", null);
+        assertThat(developer
+                        .post(account + "/revocations", Map.of("public_key", "*"))
+                        .status())
+                .isEqualTo(403);
+        assertThat(once(developer, issue, Map.of()).text("params.permission")).isEqualTo("signing_keys:write");
         assertThat(once(admin, issue, Map.of()).status()).isEqualTo(201);
     }
 

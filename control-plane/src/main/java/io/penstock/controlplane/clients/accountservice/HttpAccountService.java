@@ -294,6 +294,7 @@ public class HttpAccountService implements AccountService {
                 case "rate_limited" -> ErrorCode.RATE_LIMITED;
                 case "key_in_use",
                         "nodes_outdated",
+                        "group_removed",
                         "tenant_held_key",
                         "auth_callout_enabled",
                         "too_many_credentials",

@@ -66,7 +66,7 @@ class Callouts {
         requireNoOtherUsers(scope, account, spec.serviceUserId());
         Outcome<CalloutSpec> outcome =
                 spec.equals(before) ? Outcome.changed(before, spec) : store(scope, account, before, spec, null);
-        return outcome.warning(warnings(scope, account, spec));
+        return outcome.warning(warnings(scope, account, spec, before == null));
     }
 
     Outcome<CalloutSpec> delete(Scope scope, String account, String ifMatch) {
@@ -145,8 +145,12 @@ class Callouts {
         }
     }
 
-    private String[] warnings(Scope scope, String account, CalloutSpec spec) {
+    private String[] warnings(Scope scope, String account, CalloutSpec spec, boolean created) {
         List<String> warnings = new ArrayList<>();
+        if (created && groups.countTenantHeld(account) > 0) {
+            warnings.add(
+                    "Users that you signed for this account are disconnected, and then log in through the callout.");
+        }
         UserKeys.Login login = keys.login(scope, spec.serviceUserId());
         if (login.key() == null || login.user().disabled) {
             warnings.add("The service's user has no valid credential. Logins are refused until the service connects.");

@@ -327,7 +327,8 @@ public class GroupResource {
                     var outcome = Outcome.deleted(views.group(removable(scope, id, ifMatch)));
                     return group.tenantHeld
                             ? outcome.warning(
-                                    "Every user that this key signed is disconnected, and an auth callout service can no longer sign with it.")
+                                    "Every user that this key signed is disconnected, and an auth callout service can no longer sign with it.",
+                                    "If you add the key again, its JWTs work again.")
                             : outcome;
                 }))
                 .then(_ -> tenantGroups.afterDeletion(group))

@@ -17,6 +17,7 @@ import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.ApiJson;
@@ -49,6 +50,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class RevocationResource {
     private static final String KEY = "\\*|U[A-Z2-7]{55}";
 
+    private final CalloutRows callouts;
     private final Caller caller;
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
@@ -64,7 +66,9 @@ public class RevocationResource {
             AccountService accountService,
             Paging paging,
             Commands commands,
-            Clock clock) {
+            Clock clock,
+            CalloutRows callouts) {
+        this.callouts = callouts;
         this.caller = caller;
         this.accounts = accounts;
         this.issuances = issuances;
@@ -132,16 +136,30 @@ public class RevocationResource {
             throw ProblemException.invalid("before", "past", "a time that is not in the future");
         }
         check(account);
+        String warning = checkCallout(account);
         return commands.of(() -> revoke(account, form))
                 .plan(() -> {
                     DryRun.requireKey(
                             KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
                     long going =
                             voided(account, form.publicKey(), form.before()).size();
-                    return DryRun.action(Map.of("credentials", going), "Connections with these JWTs are closed.");
+                    return DryRun.action(Map.of("credentials", going), warning);
                 })
                 .once(body)
                 .created(_ -> path(account, form.publicKey()));
+    }
+
+    /** Returns the dry run's warning. Revoking a sentinel locks clients out, so it needs the callout's permission. */
+    private String checkCallout(String account) {
+        return caller.onResource(account, scope -> {
+            String warning = "Connections with these JWTs are closed.";
+            if (callouts.enabled(account).isEmpty()) {
+                return warning;
+            }
+            scope.require(Permission.SIGNING_KEYS_WRITE);
+            return warning
+                    + " Revoking * or the sentinel's key replaces the sentinel, and every client then needs the new one.";
+        });
     }
 
     private Revocation revoke(String account, RevocationCreate form) {
