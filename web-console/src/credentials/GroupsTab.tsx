@@ -146,7 +146,7 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
           impact={deleting.key_holder === 'tenant' ? [] : [{ what: 'Users', figure: deleting.user_count }]}
           consequence={
             deleting.key_holder === 'tenant'
-              ? 'Every user that you signed with this key is disconnected and refused from now on. An auth callout can no longer sign with it, and it cannot be added again.'
+              ? 'Every user that you signed with this key is disconnected and refused from now on. An auth callout can no longer sign with it. If you add the key again, its JWTs work again.'
               : 'Its signing key is destroyed. This has no undo.'
           }
           onConfirm={async () => {
