@@ -29,7 +29,8 @@ public final class FairShares {
         add(account, -amount);
     }
 
-    private void add(String account, long amount) {
+    /** Takes the amount whether or not there is room. */
+    synchronized void add(String account, long amount) {
         total += amount;
         if (held.merge(account, amount, Long::sum) == 0) {
             held.remove(account);

@@ -44,19 +44,22 @@ public final class LoginQueue {
     }
 
     private synchronized Waiting enqueue(String account, Waiting login) {
-        if (!memory.tryTake(account, login.bytes, MAX_WAITING_BYTES)) {
-            return login;
-        }
-        if (places.tryTake(account, 1, MAX_WAITING)) {
+        ArrayDeque<Waiting> waiting = accounts.get(account);
+        if (waiting == null) {
+            // Account names are not verified yet, so invented ones must not lock a quiet account out.
+            places.add(account, 1);
+            memory.add(account, login.bytes);
             accounts.computeIfAbsent(account, _ -> new ArrayDeque<>(2)).add(login);
             return null;
         }
-        Waiting dropped = login;
-        ArrayDeque<Waiting> waiting = accounts.get(account);
-        if (waiting != null) {
-            dropped = waiting.removeFirst();
-            waiting.add(login);
+        if (!memory.tryTake(account, login.bytes, MAX_WAITING_BYTES)) {
+            return login;
         }
+        waiting.add(login);
+        if (places.tryTake(account, 1, MAX_WAITING)) {
+            return null;
+        }
+        Waiting dropped = waiting.removeFirst();
         memory.release(account, dropped.bytes);
         return dropped;
     }

@@ -80,4 +80,15 @@ class LoginQueueTest {
 
         assertThat(refused).containsExactly("large0");
     }
+
+    @Test
+    void aQuietAccountGetsAPlaceWhenInventedNamesFillTheQueue() {
+        for (int i = 0; i < LoginQueue.MAX_WAITING; i++) {
+            queue.add("invented" + i, 4096, () -> {}, () -> {});
+        }
+        queue.add("quiet", 4096, () -> checked.add("quiet"), () -> refused.add("quiet"));
+        tasks.forEach(Runnable::run);
+
+        assertThat(checked).containsExactly("quiet");
+    }
 }
