@@ -129,7 +129,10 @@ class TenantIdentitiesTest {
 
     @AfterAll
     static void stopNode() {
-        TestingNodes.stop(node);
+        if (node != null) {
+            TestingNodes.stop(node);
+            node = null;
+        }
     }
 
     @Test
@@ -370,6 +373,17 @@ class TenantIdentitiesTest {
                 .as("release 0.3.0 refuses unknown fields")
                 .noneMatch(event -> event.contains("login") || event.contains("issuer"));
         ok(api.post("/client-changes/actions/acknowledge", Map.of("ids", issuers)));
+    }
+
+    @Test
+    void anOutageBlocksOnlyTheFirstKeyOfAnInstallation() {
+        ok(register("own", key.publicKey(), false));
+        stopNode();
+        await().atMost(LIMIT).until(() -> system.connected().isEmpty());
+        ok(register("next", NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey(), false));
+
+        Transaction.run(() -> sql.update("update account_service.account set identities_revision = null"));
+        assertThat(putCallout(List.of()).text("code")).isEqualTo("broker_unavailable");
     }
 
     /** Asks for the management role, which no tenant's group may get. */

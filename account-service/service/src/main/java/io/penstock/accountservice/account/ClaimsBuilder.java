@@ -31,7 +31,6 @@ import org.jboss.logging.Logger;
 public class ClaimsBuilder {
     private static final Logger LOG = Logger.getLogger(ClaimsBuilder.class);
 
-    private final CalloutClaims callout;
     private final Accounts accounts;
     private final Groups groups;
     private final Revocations revocations;
@@ -40,9 +39,9 @@ public class ClaimsBuilder {
     private final OpenRegions regions;
     private final RestoreState restore;
     private final Clock clock;
+    private final CalloutClaims callout;
 
     ClaimsBuilder(
-            CalloutClaims callout,
             Accounts accounts,
             Groups groups,
             Revocations revocations,
@@ -50,8 +49,8 @@ public class ClaimsBuilder {
             KeyVault vault,
             OpenRegions regions,
             RestoreState restore,
-            Clock clock) {
-        this.callout = callout;
+            Clock clock,
+            CalloutClaims callout) {
         this.regions = regions;
         this.accounts = accounts;
         this.groups = groups;
@@ -60,6 +59,7 @@ public class ClaimsBuilder {
         this.vault = vault;
         this.restore = restore;
         this.clock = clock;
+        this.callout = callout;
     }
 
     /** The claims; a problem of the caller's when what is wanted breaks a rule. */

@@ -32,8 +32,6 @@ import java.util.Optional;
 public class GroupService {
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(366);
 
-    private final RevocationJournal journal;
-    private final KeysInUse keysInUse;
     private final Accounts accounts;
     private final Groups groups;
     private final ClaimsBuilder claims;
@@ -41,19 +39,19 @@ public class GroupService {
     private final KeyVault vault;
     private final AuditLog audit;
     private final Clock clock;
+    private final RevocationJournal journal;
+    private final KeysInUse keysInUse;
 
     GroupService(
-            RevocationJournal journal,
-            KeysInUse keysInUse,
             Accounts accounts,
             Groups groups,
             ClaimsBuilder claims,
             Specs specs,
             KeyVault vault,
             AuditLog audit,
-            Clock clock) {
-        this.journal = journal;
-        this.keysInUse = keysInUse;
+            Clock clock,
+            RevocationJournal journal,
+            KeysInUse keysInUse) {
         this.accounts = accounts;
         this.groups = groups;
         this.claims = claims;
@@ -61,6 +59,8 @@ public class GroupService {
         this.vault = vault;
         this.audit = audit;
         this.clock = clock;
+        this.journal = journal;
+        this.keysInUse = keysInUse;
     }
 
     /** Whether {@link #put} would register a tenant-held key. */

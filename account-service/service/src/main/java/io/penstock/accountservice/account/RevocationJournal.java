@@ -48,9 +48,6 @@ public class RevocationJournal {
     public static final String FILE_NAME = "revocations.log";
 
     /** The file that is merged at start. It may be that of an imported key folder, which is not written. */
-    private final Groups groups;
-
-    private final CalloutService callouts;
     private final Optional<Path> file;
 
     private final Optional<LineLog> log;
@@ -58,17 +55,17 @@ public class RevocationJournal {
     private final Revocations revocations;
     private final Locks locks;
     private final ObjectMapper json;
+    private final Groups groups;
+    private final CalloutService callouts;
 
     RevocationJournal(
-            Groups groups,
-            CalloutService callouts,
             ServiceConfig config,
             Accounts accounts,
             Revocations revocations,
             Locks locks,
-            ObjectMapper json) {
-        this.groups = groups;
-        this.callouts = callouts;
+            ObjectMapper json,
+            Groups groups,
+            CalloutService callouts) {
         ServiceConfig.Keystore keystore = config.keystore();
         this.file = keystore.revocationJournal().or(() -> keystore.dir().map(dir -> dir.resolve(FILE_NAME)));
         boolean written =
@@ -78,6 +75,8 @@ public class RevocationJournal {
         this.revocations = revocations;
         this.locks = locks;
         this.json = json;
+        this.groups = groups;
+        this.callouts = callouts;
     }
 
     /** A line of the file. */

@@ -27,32 +27,32 @@ public class RevocationService {
     /** Nodes whose clocks run late still see a token as valid for this long after it expired. */
     private static final long PRUNE_MARGIN_SECONDS = 3600;
 
-    private final Groups groups;
-    private final CalloutService callouts;
     private final Accounts accounts;
     private final Revocations revocations;
     private final Issuances issuances;
     private final RevocationJournal journal;
     private final AuditLog audit;
     private final Clock clock;
+    private final Groups groups;
+    private final CalloutService callouts;
 
     RevocationService(
-            Groups groups,
-            CalloutService callouts,
             Accounts accounts,
             Revocations revocations,
             Issuances issuances,
             RevocationJournal journal,
             AuditLog audit,
-            Clock clock) {
-        this.groups = groups;
-        this.callouts = callouts;
+            Clock clock,
+            Groups groups,
+            CalloutService callouts) {
         this.accounts = accounts;
         this.revocations = revocations;
         this.issuances = issuances;
         this.journal = journal;
         this.audit = audit;
         this.clock = clock;
+        this.groups = groups;
+        this.callouts = callouts;
     }
 
     /**

@@ -8,7 +8,7 @@ import io.penstock.accountservice.issue.IssueService;
 import io.penstock.accountservice.issue.Issued;
 import io.penstock.accountservice.sync.DeviceSync;
 import io.penstock.accountservice.sync.SyncQueue;
-import io.penstock.accountservice.sync.SystemConnections;
+import io.penstock.accountservice.sync.TenantKeyGate;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -24,39 +24,39 @@ import jakarta.ws.rs.core.Response;
 @Path("/internal/v1/accounts/{accountId}/signing-key-groups/{groupId}")
 @RunOnVirtualThread
 public class GroupResource {
-    private final SystemConnections system;
-    private final CalloutService callouts;
     private final GroupService groups;
     private final IssueService issuing;
     private final Views views;
     private final SyncQueue queue;
     private final DeviceSync devices;
     private final CurrentStatement statement;
+    private final TenantKeyGate gate;
+    private final CalloutService callouts;
 
     GroupResource(
-            SystemConnections system,
-            CalloutService callouts,
             GroupService groups,
             IssueService issuing,
             Views views,
             SyncQueue queue,
             DeviceSync devices,
-            CurrentStatement statement) {
-        this.system = system;
-        this.callouts = callouts;
+            CurrentStatement statement,
+            TenantKeyGate gate,
+            CalloutService callouts) {
         this.groups = groups;
         this.issuing = issuing;
         this.views = views;
         this.queue = queue;
         this.devices = devices;
         this.statement = statement;
+        this.gate = gate;
+        this.callouts = callouts;
     }
 
     @PUT
     public Response put(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, GroupSpec spec) {
         if (groups.addsTenantKey(accountId, groupId, spec)) {
-            system.requireTenantKeySupport();
+            gate.requireOpen();
         }
         if (groups.put(statement.get(), accountId, groupId, spec)) {
             queue.requestAndWait(accountId);

@@ -35,21 +35,21 @@ public class ConnectionEvidence {
     private static final Logger LOG = Logger.getLogger(ConnectionEvidence.class);
     private static final int MAX_WAITING = 10_000;
 
-    private final Groups groups;
     private final ObjectMapper json;
     private final EntityManager entities;
     private final Clock clock;
     private final BackgroundJobs jobs;
+    private final Groups groups;
     private final BlockingQueue<Seen> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("connection-evidence").factory());
 
-    ConnectionEvidence(Groups groups, ObjectMapper json, EntityManager entities, Clock clock, BackgroundJobs jobs) {
-        this.groups = groups;
+    ConnectionEvidence(ObjectMapper json, EntityManager entities, Clock clock, BackgroundJobs jobs, Groups groups) {
         this.json = json;
         this.entities = entities;
         this.clock = clock;
         this.jobs = jobs;
+        this.groups = groups;
     }
 
     private record Seen(

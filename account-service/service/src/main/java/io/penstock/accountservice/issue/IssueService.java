@@ -36,7 +36,6 @@ import java.util.Map;
 public class IssueService {
     private static final int MAX_TAGS = 64;
 
-    private final CalloutService callouts;
     private final Accounts accounts;
     private final GroupService groups;
     private final Issuances issuances;
@@ -47,10 +46,10 @@ public class IssueService {
     private final AuditLog audit;
     private final ServiceConfig config;
     private final Clock clock;
+    private final CalloutService callouts;
     private final SecureRandom random = new SecureRandom();
 
     IssueService(
-            CalloutService callouts,
             Accounts accounts,
             GroupService groups,
             Issuances issuances,
@@ -60,8 +59,8 @@ public class IssueService {
             IssueLimits limits,
             AuditLog audit,
             ServiceConfig config,
-            Clock clock) {
-        this.callouts = callouts;
+            Clock clock,
+            CalloutService callouts) {
         this.accounts = accounts;
         this.groups = groups;
         this.issuances = issuances;
@@ -72,6 +71,7 @@ public class IssueService {
         this.audit = audit;
         this.config = config;
         this.clock = clock;
+        this.callouts = callouts;
     }
 
     /** Issues one token; the same issuance id again is a conflict, since a secret is delivered once. */

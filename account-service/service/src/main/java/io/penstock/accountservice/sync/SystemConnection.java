@@ -186,9 +186,8 @@ public final class SystemConnection implements NodeClaims {
                 _ -> true,
                 expected,
                 config.sync().pushTimeout());
-        return answers.size() < expected
-                ? Optional.empty()
-                : Optional.of(answers.stream().allMatch(replies::supportsTenantKeys));
+        boolean all = answers.stream().allMatch(replies::supportsTenantKeys);
+        return all && answers.size() < expected ? Optional.empty() : Optional.of(all);
     }
 
     /** The figures of the nodes that answer, sorted by name. */

@@ -59,24 +59,6 @@ public class SystemConnections {
         return regions.stream().filter(SystemConnection::isConnected).toList();
     }
 
-    /** Refuses a new tenant-held key or callout while a node would not confine its users. Claims reach every region. */
-    public void requireTenantKeySupport() {
-        for (SystemConnection region : regions) {
-            boolean supported = region.supportsTenantKeys()
-                    .orElseThrow(() -> ProblemException.of(
-                            503,
-                            "broker_unavailable",
-                            "a node of region " + region.region() + " does not answer, so its release is unknown"));
-            if (!supported) {
-                throw ProblemException.of(
-                        409,
-                        "nodes_outdated",
-                        "tenant-held keys and auth callout need release 0.4.0 on every node of region "
-                                + region.region());
-            }
-        }
-    }
-
     @PreDestroy
     void close() throws InterruptedException {
         for (SystemConnection region : regions) {
