@@ -10,6 +10,7 @@ import io.penstock.controlplane.provisioning.sharing.ShareRepository;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountPool;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.operation.Operations;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Pool;
@@ -32,6 +33,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class AccountDeletion {
+    private final CalloutRows callouts;
     private final AccountRepository accounts;
     private final ProjectRepository projects;
     private final UserRepository users;
@@ -59,7 +61,9 @@ public class AccountDeletion {
             Clock clock,
             Pool pool,
             AccountPool pooled,
-            @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h") Duration window) {
+            @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h") Duration window,
+            CalloutRows callouts) {
+        this.callouts = callouts;
         this.accounts = accounts;
         this.projects = projects;
         this.users = users;
@@ -102,7 +106,10 @@ public class AccountDeletion {
         affected.put("shares", shares.count("accountId = ?1 and state = 'accepted'", id));
         return Outcome.changed(operation, operation)
                 .affecting(affected)
-                .warning("All clients of the account are disconnected.")
+                .warning(
+                        callouts.enabled(id).isPresent()
+                                ? "All clients of the account are disconnected, and so are its auth callout's users in the target accounts."
+                                : "All clients of the account are disconnected.")
                 .restorableUntil(row.purgeAt);
     }
 
