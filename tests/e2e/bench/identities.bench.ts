@@ -3,7 +3,7 @@ import { type Authenticator, credsAuthenticator, type NatsConnection } from '@na
 import { expect, test } from '@playwright/test';
 import { type Callout, managedCallout, startService, tokenUser } from '../support/identities/callout.ts';
 import { goProgram, start } from '../support/identities/programs.ts';
-import { logIn, PER_USER, registerKey, signedUser } from '../support/identities/signer.ts';
+import { logIn, PER_USER, registerKey, signedUser, untilSynced } from '../support/identities/signer.ts';
 import { tokenIssuer } from '../support/identities/token-issuer.ts';
 import { withoutServices } from '../support/stack.ts';
 import { apiTenant, type Tenant } from '../support/tenants.ts';
@@ -25,6 +25,7 @@ test('identities', async ({ browser }) => {
   const shop = await apiTenant(browser, 'identities');
   const callout = await managedCallout(shop);
   await liftLimits(browser, shop);
+  await untilSynced(shop, callout.accountId);
   const key = await registerKey(shop, PER_USER);
   const issuer = await tokenIssuer();
   const names = Array.from({ length: USERS }, (_, n) => `user${n}`);

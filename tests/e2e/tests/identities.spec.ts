@@ -152,7 +152,9 @@ test.describe('on a managed account', () => {
 
     await untilClosed(carol);
     expect(String(await carol.closed())).toMatch(/Authentication Expired/i);
-    await expect(connected(shortLived)).rejects.toThrow(REFUSED);
+    // A JWT is still accepted during the second in which it expires, but that session must end too.
+    await connected(shortLived).then(untilClosed, (refusal) => expect(String(refusal)).toMatch(REFUSED));
+    await expect(connected(signedUser(perUser, 'carol', {}, { exp: nowSeconds() - 1 }))).rejects.toThrow(REFUSED);
   });
 
   test('removing a key closes its users on every node, and other users stay', async () => {
@@ -221,6 +223,7 @@ test.describe('on a managed account', () => {
     await expect(connected(byToken('bob'))).rejects.toThrow(REFUSED);
     await expectEcho(alice, 'alice');
     const page = await shop.goto('/connections');
+    await page.getByRole('tab', { name: 'Disconnects and refusals' }).click();
     await expect(page.getByText('No auth callout service is listening').first()).toBeVisible();
     await page.goto('about:blank');
   });
