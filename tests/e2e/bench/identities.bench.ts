@@ -32,17 +32,19 @@ test('identities', async ({ browser }) => {
   const signed = names.map((name) => signedUser(key, name));
   const tokens = names.map((name) => tokenUser(callout, issuer.token(name)));
 
-  const old = await registerKey(shop, PER_USER);
-  const leaving = await Promise.all(nodes.map((node) => logIn(signedUser(old, 'leaving'), node)));
+  const connected = await withoutServices(async () => {
+    await besideNeighbour('idle', () => sleep(IDLE_MS));
+    return connectAll('tenant-held key', signed);
+  });
+  // The services must answer again before the deletion is timed.
+  await untilSynced(shop);
   const removal = () =>
-    Promise.all([shop.delete(`/signing-key-groups/${old.group}`), ...leaving.map((client) => client.closed())]);
-  report("deleting a key's group, until its user on each node is closed", await timed(removal), 'ms', 2000);
+    Promise.all([shop.delete(`/signing-key-groups/${key.group}`), ...connected.map((client) => client.closed())]);
+  await besideNeighbour(`deleting the key's group, until its ${USERS} users are closed`, removal, 2);
 
   await withoutServices(async () => {
-    await besideNeighbour('idle', () => sleep(IDLE_MS));
-    await connectAll('tenant-held key', signed);
     const service = await startService(callout, issuer.url);
-    await connectAll('callout', tokens);
+    await Promise.all((await connectAll('callout', tokens)).map((client) => client.close()));
     await service.stop();
     await neverAnswer(callout, tokens);
   });
@@ -50,9 +52,9 @@ test('identities', async ({ browser }) => {
 });
 
 /** The neighbour is a process of its own, so that this one's work does not count as its wait. */
-async function besideNeighbour(title: string, work: () => Promise<unknown>): Promise<void> {
+async function besideNeighbour(title: string, work: () => Promise<unknown>, targetSeconds?: number): Promise<void> {
   const probe = await start(goProgram('tests/e2e/clients/go/neighbour'), [neighbour.creds, ...nodes]);
-  report(title, (await timed(work)) / 1000, 's');
+  report(title, (await timed(work)) / 1000, 's', targetSeconds);
   await probe.stop();
   const lines = probe.output().split('\n');
   expect(lines.filter((line) => line.includes('failed'))).toEqual([]);
@@ -64,13 +66,13 @@ async function besideNeighbour(title: string, work: () => Promise<unknown>): Pro
 }
 
 /** Every login must succeed at its first attempt, and all users stay connected until the last is in. */
-async function connectAll(kind: string, users: Authenticator[]): Promise<void> {
+async function connectAll(kind: string, users: Authenticator[]): Promise<NatsConnection[]> {
   const clients: NatsConnection[] = [];
   await besideNeighbour(`${kind}: ${USERS} users connect, ${AT_ONCE} at a time`, () =>
     times(USERS, AT_ONCE, async (n) => clients.push(await logIn(users[n] as Authenticator, nodes[n % nodes.length]))),
   );
   await Promise.all(clients.map((client) => client.flush()));
-  await Promise.all(clients.map((client) => client.close()));
+  return clients;
 }
 
 async function neverAnswer(callout: Callout, users: Authenticator[]): Promise<void> {

@@ -86,7 +86,7 @@ export function region(act: 'kill' | 'isolate' | 'start', name: string): void {
 }
 
 /** Runs `work` while the control plane, account-service and billing are stopped by SIGSTOP, which saves their restart. */
-export async function withoutServices(work: () => Promise<void>): Promise<void> {
+export async function withoutServices<T>(work: () => Promise<T>): Promise<T> {
   const { services } = status();
   const pids = ['control-plane', 'account-service', 'billing'].map((name) => {
     const pid = services.find((service) => service.name === name)?.pid;
@@ -95,7 +95,7 @@ export async function withoutServices(work: () => Promise<void>): Promise<void> 
   });
   try {
     for (const pid of pids) process.kill(pid, 'SIGSTOP');
-    await work();
+    return await work();
   } finally {
     for (const pid of pids) process.kill(pid, 'SIGCONT');
   }
