@@ -26,6 +26,7 @@ final class ScopeTemplate {
     private static final int ENTRY_CHARS = 16;
 
     private static final Pattern NOT_LITERAL = Pattern.compile("[.*>\\p{javaWhitespace}]");
+    private static final Pattern RESERVED_PREFIX = Pattern.compile("\\$.*|_INBOX.*|_G?R_");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]*)}}");
 
     /**
@@ -118,6 +119,9 @@ final class ScopeTemplate {
         while (matcher.find()) {
             String literal = entry.substring(copied, matcher.start());
             List<String> replacements = resolve(entry, matcher.group(1).trim());
+            if (tenantSigned && matcher.start() == 0) {
+                requireOrdinaryPrefix(entry, replacements);
+            }
             if (replacements.isEmpty()) {
                 if (deny) {
                     throw new RefusedException(
@@ -144,6 +148,14 @@ final class ScopeTemplate {
         String tail = entry.substring(copied);
         count(products.size() * tail.length());
         return products.stream().map(product -> product.append(tail).toString()).toList();
+    }
+
+    /** A user called {@code _INBOX} or {@code $JS} would otherwise get all replies or the JetStream API. */
+    private void requireOrdinaryPrefix(String entry, List<String> prefixes) throws RefusedException {
+        if (prefixes.stream().anyMatch(RESERVED_PREFIX.asMatchPredicate())) {
+            throw new RefusedException("user " + values.user() + " has a name or tag that gives \"" + entry
+                    + "\" a reserved prefix, such as $ or _INBOX");
+        }
     }
 
     private void count(int chars) throws RefusedException {

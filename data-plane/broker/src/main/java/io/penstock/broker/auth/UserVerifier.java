@@ -75,7 +75,9 @@ final class UserVerifier {
             throw new RefusedException("account " + account.key() + " is not valid yet");
         }
 
-        if (limits.bearerToken() && issuer.limits().disallowBearer()) {
+        // No client holds the JWT in a callout's answer, so its bearer flag is ignored, as by nats-server.
+        boolean fromTenantsCallout = tenantSigned && jwt == null;
+        if (limits.bearerToken() && !fromTenantsCallout && issuer.limits().disallowBearer()) {
             throw new RefusedException("account " + account.key() + " does not allow bearer tokens");
         }
         requireType(claims, limits, connection);

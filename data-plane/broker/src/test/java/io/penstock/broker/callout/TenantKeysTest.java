@@ -245,6 +245,15 @@ class TenantKeysTest {
     }
 
     @Test
+    void templateValuesOpenNoInboxOrApi() throws Exception {
+        push(tenant(new SigningKey.Scope("users", allowing(List.of("{{name()}}.>", "users.{{tag(id)}}")), "")));
+        for (String name : List.of("_INBOX", "_R_", "_GR_", "$JS", "$KV")) {
+            assertRefused(named(name, List.of()), "reserved prefix");
+        }
+        subscribed(admitted(named("_alice", List.of("id:$a"))), "_alice.>");
+    }
+
+    @Test
     void reservedNamesAndTagsAreRefused() throws Exception {
         assertRefused(named("connector-conn_" + "0".repeat(26), List.of()), "reserved for connectors");
         assertRefused(named("a", List.of("penstock-mqtt-pub:>")), "reserved for devices");
@@ -376,6 +385,20 @@ class TenantKeysTest {
         }
     }
 
+    @Test
+    void aCalloutsUserMayHaveTheBearerFlagWhereBearerTokensAreOff() throws Exception {
+        push(withCallout()
+                .limits(new AccountLimits(
+                        -1, -1, -1, -1, -1, true, true, -1, 0, JetStreamClaimLimits.DISABLED, Map.of())));
+        TestingWire service = service(node);
+        TestingWire client = sentinel();
+        answer(service, account, "bob", limits(List.of(), true));
+
+        subscribed(client, "a").publish("a", "", "hello");
+        assertThat(client.message().payload()).isEqualTo("hello");
+        assertRefused(signed(limits(List.of(), true)), "bearer");
+    }
+
     private AccountClaimsBuilder withCallout() {
         return tenant().authorization(new ExternalAuthorization(List.of(serviceUser.publicKey()), List.of(), ""));
     }
@@ -390,6 +413,10 @@ class TenantKeysTest {
     }
 
     private void answer(TestingWire service, NKeyPair target, String name) throws Exception {
+        answer(service, target, name, UserLimits.UNLIMITED);
+    }
+
+    private void answer(TestingWire service, NKeyPair target, String name, UserLimits limits) throws Exception {
         TestingWire.Message message = service.message();
         GenericClaims claims = (GenericClaims) JwtDecoder.decode(message.payload());
         var request = new TestingService.Request(
@@ -397,7 +424,7 @@ class TenantKeysTest {
         service.publish(
                 message.reply(),
                 "",
-                request.admit(unscoped, unscoped, request.user(name, "", 0), UserLimits.UNLIMITED, target.publicKey()));
+                request.admit(unscoped, unscoped, request.user(name, "", 0), limits, target.publicKey()));
     }
 
     private AccountClaimsBuilder tenant() {
