@@ -10,6 +10,7 @@ import io.penstock.localstack.drill.DrillTenant;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.service.Stack;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.util.concurrent.Callable;
@@ -52,7 +53,7 @@ final class DrillCommand implements Callable<Integer> {
                 throw new StackException("another drill is running on this stack; wait until it ends");
             }
             Runtime.getRuntime().addShutdownHook(new Thread(this::cancel));
-            return drill(stack);
+            return drill(stack, System.out);
         } finally {
             finished.complete(null);
         }
@@ -60,11 +61,11 @@ final class DrillCommand implements Callable<Integer> {
 
     /** Prints failures itself, because after Ctrl-C the JVM halts as soon as the command returns. */
     @SuppressWarnings("try") // Closing the connection may be interrupted.
-    private int drill(Stack stack) throws InterruptedException {
+    private int drill(Stack stack, PrintStream out) throws InterruptedException {
         DrillCluster cluster = new DrillCluster(stack);
-        cluster.prepare(System.out);
-        try (Connection connection = DrillTenant.connect(stack, System.out)) {
-            return new Drill(connection, cluster, cancelled, System.out).run();
+        cluster.prepare(out);
+        try (Connection connection = DrillTenant.connect(stack, out)) {
+            return new Drill(connection, cluster, cancelled, out).run();
         } catch (CancellationException e) {
             printCleanUpFailures(e);
             return INTERRUPTED;
