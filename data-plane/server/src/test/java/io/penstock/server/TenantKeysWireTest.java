@@ -24,6 +24,7 @@ import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.testkit.FreePorts;
+import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.Publish;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -138,12 +139,33 @@ class TenantKeysWireTest extends MqttCases {
         JsonNode page = request(
                 login("management", Management.INBOX_PREFIX),
                 "$JS.API.STREAM.MQTT_SESSIONS.$MQTT/queue",
-                "{\"client_id\":\"signed\"}");
+                "{\"client_id\":\"~u~signed\"}");
         assertThat(page.findValuesAsText("user_key")).containsExactly("");
 
         TestingNode.Client site = leaf(identities.bearer(USER));
         leaf(jwt).ping();
         site.ping();
+    }
+
+    @Test
+    void aUserCannotTakeOverAnothersMqttSession() {
+        subscriber(phoneOf("alice").persistent(), "alice/in", 1).close();
+        assertThat(connect().publish(Publish.of("alice/in", "kept", 1))).isZero();
+
+        connect(phoneOf("bob"));
+        connect(id("~alice~phone"));
+
+        assertThat(connect(phoneOf("alice").persistent()).receive().payload()).isEqualTo("kept");
+        assertThat(open().handshake(phoneOf("n".repeat(250)))).hasToString("CONNACK 0x85");
+    }
+
+    /** Each login has a new key. */
+    private Connect phoneOf(String name) {
+        try (NKeyPair user = NKeyPair.generate(KeyType.USER, new SecureRandom())) {
+            UserClaims claims = UserClaims.of(user.publicKey(), name, identities.account(), BEARER, List.of());
+            return id("phone")
+                    .login(name, JwtEncoder.encode(claims, KEY, Instant.now().getEpochSecond()));
+        }
     }
 
     @Test

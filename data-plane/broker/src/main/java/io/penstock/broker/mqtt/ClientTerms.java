@@ -11,4 +11,8 @@ record ClientTerms(
         String clientId,
         int receiveMaximum,
         long maxPacketBytes,
-        boolean wantsProblemInformation) {}
+        boolean wantsProblemInformation) {
+    ClientTerms withClientId(String id) {
+        return new ClientTerms(version5, bridge, id, receiveMaximum, maxPacketBytes, wantsProblemInformation);
+    }
+}

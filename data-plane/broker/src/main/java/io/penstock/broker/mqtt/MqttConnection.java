@@ -202,12 +202,15 @@ public final class MqttConnection extends UserConnection {
             int window = Math.min(
                     Delivery.LAST_SESSION_ID,
                     Math.min(connect.terms().receiveMaximum(), options().maxAckPending()));
-            Attach request = new Attach(
-                    connect.terms().clientId(), connect.cleanStart(), expirySeconds, window, will, userKey());
+            Attach request = new Attach(clientId(), connect.cleanStart(), expirySeconds, window, will, userKey());
             session = sessions.attach(account().name(), request, new Listener(pauseInput(), window));
         } catch (PacketException e) {
             fail(e.refusal());
         }
+    }
+
+    private String clientId() {
+        return ClientIds.of(identity(), connect.terms().clientId());
     }
 
     /** An auth callout's users have no lasting key, and a tenant can sign a JWT with a device's key. */
@@ -273,7 +276,7 @@ public final class MqttConnection extends UserConnection {
                 open = new OpenSession(
                         new AttachedClient(
                                 MqttConnection.this,
-                                connect.terms(),
+                                connect.terms().withClientId(clientId()),
                                 codec,
                                 session,
                                 queueId,
