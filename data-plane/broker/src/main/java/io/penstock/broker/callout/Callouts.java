@@ -10,6 +10,7 @@ import io.penstock.broker.auth.login.FairShares;
 import io.penstock.broker.auth.login.LoginQueue;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.memory.MemoryShare;
+import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.claims.Claims;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.NKeySigner;
@@ -59,6 +60,7 @@ public final class Callouts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Callouts.class);
     private static final String TOO_MANY = "Too many auth callouts are pending";
     private static final String NO_SERVICE = "No auth callout service is listening on " + SUBJECT;
+    private static final String SERVICE_ERROR = "Nats-Service-Error";
     private static final byte[] NO_HEADERS = {};
 
     /** Decides where the user of a verified answer goes. */
@@ -252,6 +254,12 @@ public final class Callouts implements AutoCloseable {
             if (size > MAX_ANSWER_BYTES || !memory.tryCharge(size)) {
                 result.completeExceptionally(
                         new CalloutException("Auth callout response of " + size + " bytes is too large"));
+                return 1;
+            }
+            // NATS service frameworks report an error in a header, with an empty body.
+            String error = size == 0 && service.managed() ? HeaderBlock.first(message.headers(), SERVICE_ERROR) : null;
+            if (error != null) {
+                result.completeExceptionally(expected.serviceError(error));
                 return 1;
             }
             byte[] answer = message.payload();

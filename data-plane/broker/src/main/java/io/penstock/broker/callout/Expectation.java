@@ -59,7 +59,7 @@ record Expectation(CalloutService service, Login login, String serverId, String 
             throw new CalloutException("Auth callout violation: auth callout response is not for server");
         }
         if (!error.isEmpty()) {
-            throw new CalloutException("Auth callout service returned an error: " + login.redact(error));
+            throw serviceError(error);
         }
         // Only the holder of the xkey can seal an answer.
         if (!sealed && !service.signers().test(response.issuer())) {
@@ -90,6 +90,10 @@ record Expectation(CalloutService service, Login login, String serverId, String 
             return text;
         }
         throw new CalloutException("Auth callout response is not valid: " + field + " must be a string");
+    }
+
+    CalloutException serviceError(String error) {
+        return new CalloutException("Auth callout service returned an error: " + login.redact(error));
     }
 
     private String onAccount() {

@@ -101,6 +101,9 @@ class ManagedLoginsTest {
         assertRefused(
                 r -> r.response(tenant.homeKey, Map.of("error", "bad token " + TOKEN)),
                 "returned an error: bad token [REDACTED]");
+        assertRefused(
+                _ -> "NATS/1.0\r\nNats-Service-Error-Code: 500\r\nNats-Service-Error: db down\r\n\r\n",
+                "returned an error: db down");
         assertRefused(_ -> "nonsense", "response is not valid");
         assertRefused(r -> r.admit(tenant.targetKey, ""), "signing key is unknown");
         assertRefused(r -> tenant.admit(r, BEARER, 1000), "expired");

@@ -91,8 +91,13 @@ final class TestingService implements AutoCloseable {
         return new Request(claims, JSON.valueToTree(claims.data()), message.reply(), box);
     }
 
+    /** @param answer a body, or a header block to send without one */
     void answer(Request request, String answer) throws IOException {
-        wire.publish(request.reply(), "", answer);
+        if (answer.startsWith("NATS/1.0")) {
+            wire.send("HPUB " + request.reply() + " " + answer.length() + " " + answer.length() + "\r\n" + answer);
+        } else {
+            wire.publish(request.reply(), "", answer);
+        }
     }
 
     /** Expects that the client is refused, and gives the event that the service's account gets. */
