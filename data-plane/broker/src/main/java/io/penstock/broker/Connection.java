@@ -76,6 +76,9 @@ public interface Connection {
     /** Sends {@code -ERR 'text'} and goes on. */
     void sendError(String text);
 
+    /** Runs a task on the connection's event loop, after the changes that this thread has asked for. */
+    void onLoop(Runnable task);
+
     /** Closes without a word. */
     void close(ClosedReason reason);
 

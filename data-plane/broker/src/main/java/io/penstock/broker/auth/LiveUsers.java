@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -38,7 +39,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     /** The pause between two slices lets the event loops serve others while thousands of users are closed. */
-    private static final long SLICE_PAUSE_MILLIS = 2;
+    private static final long SLICE_PAUSE_MILLIS = 1;
 
     private final Broker broker;
     private final AccountDirectory accounts;
@@ -67,8 +68,12 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         this.tokens = tokens;
         this.clock = clock;
         this.executor = executor;
-        this.rechecks = new Rechecks<>(this::recheckNow, slice -> {
-            var _ = executor.schedule(slice, SLICE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        this.rechecks = new Rechecks<>(this::recheckNow, Connection::onLoop, slice -> {
+            try {
+                var _ = executor.schedule(slice, SLICE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException _) {
+                // The server is stopping and closes all connections.
+            }
         });
     }
 
