@@ -5,14 +5,13 @@ import static io.penstock.broker.testing.TestingOperator.pair;
 import static io.penstock.broker.testing.TestingOperator.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.broker.Connection;
-import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
 import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountClaimsBuilder;
 import io.penstock.claims.Export;
 import io.penstock.claims.Import;
 import io.penstock.claims.KeyType;
@@ -22,6 +21,7 @@ import io.penstock.claims.ShareKind;
 import io.penstock.claims.UserLimits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +37,7 @@ class QueueDenialTest {
     private static final int MESSAGES = 200;
     private static final NKeyPair ACCOUNT = pair(KeyType.ACCOUNT);
     private static final NKeyPair IMPORTER = pair(KeyType.ACCOUNT);
+    private static final TestingOperator OPERATOR = new TestingOperator();
     private static final List<TestingBroker> NODES = new ArrayList<>();
 
     @TempDir
@@ -47,22 +48,21 @@ class QueueDenialTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Import renamed = new Import("in", "out.>", ACCOUNT.publicKey(), "", "", "in.>", ShareKind.STREAM, false, false);
-        TestingOperator operator = new TestingOperator()
-                .preload(
+        OPERATOR.preload(
                         ACCOUNT,
                         AccountClaims.builder(ACCOUNT.publicKey(), "a")
                                 .exports(List.of(Export.of("out", "out.>", ShareKind.STREAM)))
                                 .build())
-                .preload(
-                        IMPORTER,
-                        AccountClaims.builder(IMPORTER.publicKey(), "b")
-                                .imports(List.of(renamed))
-                                .build());
+                .preload(IMPORTER, importerClaims().build());
         for (int i = 0; i < 4; i++) {
             ResolverConfig resolver = ResolverConfig.full(folder.resolve("n" + i));
-            NODES.add(TestingBroker.node(operator.config(resolver), "n" + i, NODES.toArray(TestingBroker[]::new)));
+            NODES.add(TestingBroker.node(OPERATOR.config(resolver), "n" + i, NODES.toArray(TestingBroker[]::new)));
         }
+    }
+
+    private static AccountClaimsBuilder importerClaims() {
+        Import renamed = new Import("in", "out.>", ACCOUNT.publicKey(), "", "", "in.>", ShareKind.STREAM, false, false);
+        return AccountClaims.builder(IMPORTER.publicKey(), "b").imports(List.of(renamed));
     }
 
     @AfterAll
@@ -129,12 +129,16 @@ class QueueDenialTest {
         TestingWire publisher = subscriber(0, ACCOUNT, "unused");
         publisher.publish("out.b.secret", "", "before");
         assertThat(importer.message().payload()).isEqualTo("before");
-        for (Connection connection :
-                NODES.getFirst().broker().accounts().find(IMPORTER.publicKey()).connections()) {
-            connection.updatePermissions(new io.penstock.broker.permission.Permissions(
-                    SubjectPermission.ALL, new SubjectPermission(List.of(), List.of("in.b.secret")), null));
+        Permissions denial =
+                new Permissions(Permissions.Rules.NONE, new Permissions.Rules(List.of(), List.of("in.b.secret")), null);
+        try (TestingWire system = OPERATOR.dialSystem(NODES.getFirst().port())) {
+            AccountClaims claims = importerClaims().defaultPermissions(denial).build();
+            system.request(
+                    "$SYS.REQ.CLAIMS.UPDATE",
+                    OPERATOR.sign(claims, Instant.now().getEpochSecond() + 1));
         }
-        importer.flush();
+        TestingSide.await(() -> NODES.getFirst().broker().accounts().find(IMPORTER.publicKey()).connections().stream()
+                .noneMatch(connection -> connection.permissions().canSubscribe("in.b.secret", null)));
         importer.flush();
 
         publisher.publish("out.b.secret", "", "after");
