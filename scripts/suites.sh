@@ -188,7 +188,7 @@ suite_regions() {
 }
 
 suite_workers() {
-  need_java; install_go_tools; install_browser; install_clients; short_lived_nodes
+  install_go_tools; install_browser; install_clients; short_lived_nodes
   (cd "$ROOT/tests/e2e" && npx playwright test --project=workers)
 }
 
@@ -219,6 +219,7 @@ raw_suite() {
   export PATH=$TOOL_BIN:$PATH
   export MAVEN_ARGS="-Dtest.seed=$TEST_SEED -Dtest.sample=${TEST_SAMPLE:-1} ${MAVEN_ARGS:-}"
   tune_jvms
+  if needs_build "$1"; then need_java; fi
   case $1 in
     deploy:*) suite_deploy "${1#*:}" ;;
     *) declare -F "suite_$1" >/dev/null || usage_error "there is no suite \"$1\""; "suite_$1" ;;
