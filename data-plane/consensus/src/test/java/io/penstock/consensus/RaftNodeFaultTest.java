@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -400,6 +402,26 @@ class RaftNodeFaultTest {
         for (String node : rig.nodes()) {
             assertThat(rig.numbers(node)).containsExactly(2L);
         }
+    }
+
+    @Test
+    void erasesARemovedLogOnlyAfterItsEngineStopsOrAtTheNextStart() {
+        rig.commit(1);
+        rig.untilAllHave(1);
+        RaftRig.Node node = rig.node(other(rig.leader()));
+        JournalGroup entries = node.journal.group(1000);
+        AtomicReference<TestingDisk> crashed = new AtomicReference<>();
+
+        rig.on(node.name, () -> {
+            node.engine.remove("g");
+            assertThat(entries.lastIndex()).isPositive();
+            crashed.set(node.disk.processDeath());
+        });
+        rig.until("the log to be erased", () -> entries.lastIndex() == 0);
+
+        rig.stop(node.name);
+        rig.revive(node.name, crashed.get());
+        assertThat(rig.node(node.name).journal.group(1000).lastIndex()).isZero();
     }
 
     @Test

@@ -229,6 +229,13 @@ final class RaftRig implements LogRig {
                 wiped ? List.of() : names);
     }
 
+    /** Starts a stopped node on an earlier image of its disk, without state. */
+    void revive(String name, TestingDisk disk) {
+        stopped.remove(name);
+        disks.remove(name);
+        start(name, disk, new TestingMachine.Saved(), List.of());
+    }
+
     /** Opens the group with nothing behind it on a node that had removed it. */
     void openAnew(String name) {
         Node node = running.get(name);

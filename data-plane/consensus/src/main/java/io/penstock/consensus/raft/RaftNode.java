@@ -11,6 +11,7 @@ import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.group.EngineSetup;
 import io.penstock.consensus.raft.group.GroupEndpoint;
+import io.penstock.consensus.raft.group.GroupRemoval;
 import io.penstock.consensus.raft.group.LeaderCheck;
 import io.penstock.consensus.raft.group.LostTail;
 import io.penstock.consensus.raft.group.NodeContext;
@@ -63,6 +64,7 @@ public final class RaftNode implements RaftEngine {
     private final ExecutorService votes;
     private final FixedThreadsExecutorGroup appends;
     private final NodeContext context;
+    private final GroupRemoval removal;
     private final ScheduledExecutorService appliedWriter = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-applied").daemon().factory());
     private volatile Predicate<String> admitted = peer -> true;
@@ -101,6 +103,8 @@ public final class RaftNode implements RaftEngine {
                 new NodeContext.Counters(),
                 options.retentionBytes(),
                 options.halt());
+        this.removal = new GroupRemoval(context);
+        removal.resume();
         NodeManager.getInstance().addAddress(endpoint());
         options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::find, peer -> admitted.test(peer), votes));
         options.links().serve(LeaderCheck.CHANNEL, request -> votes.execute(() -> answerCheck(request)));
@@ -220,20 +224,8 @@ public final class RaftNode implements RaftEngine {
             log.close();
         }
         GroupTable.Row row = table.find(group);
-        if (row == null) {
-            return;
-        }
-        table.remove(group);
-        JournalGroup entries = options.journal().group(row.number());
-        entries.reset(1);
-        entries.saveVote(0, "");
-        try {
-            context.markFile(row).delete();
-            if (options.disk().exists(context.votePath(row))) {
-                options.disk().delete(context.votePath(row));
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot delete the snapshot metadata or vote file of group {}: {}", group, e.getMessage());
+        if (row != null) {
+            removal.remove(row, log);
         }
     }
 

@@ -57,12 +57,12 @@ public record NodeContext(
         }
     }
 
-    public SmallFile markFile(GroupTable.Row row) {
-        return new SmallFile(disk, directory.resolve(row.number() + ".mark"));
+    public SmallFile markFile(int number) {
+        return new SmallFile(disk, directory.resolve(number + ".mark"));
     }
 
-    public Path votePath(GroupTable.Row row) {
-        return directory.resolve(row.number() + ".vote");
+    public Path votePath(int number) {
+        return directory.resolve(number + ".vote");
     }
 
     /** Runs a task on a control thread after a delay; drops it when the node is stopping. */

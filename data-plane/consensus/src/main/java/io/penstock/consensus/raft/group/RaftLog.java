@@ -54,7 +54,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private final MemberChanges changes;
     private final CheckpointRounds checkpoints;
     private final Transfer transfer = new Transfer();
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Owned by the loop, as all that is neither final nor volatile. */
     private StateMachine machine;

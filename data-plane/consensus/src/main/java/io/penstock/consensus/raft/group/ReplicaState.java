@@ -47,8 +47,8 @@ final class ReplicaState {
         this.log = node.journal().group(row.number());
         // What an earlier process retained must not make publishers wait.
         log.checkpointed(log.lastIndex());
-        this.reserve = new VoteReserve(node.disk(), node.votePath(row));
-        this.marks = new MarkStorage(node.markFile(row), node.name(), copies);
+        this.reserve = new VoteReserve(node.disk(), node.votePath(row.number()));
+        this.marks = new MarkStorage(node.markFile(row.number()), node.name(), copies);
         marks.load();
         this.members = new MemberLog(node.name(), Members.of(initialVoters(), null, null), membersChanged);
         if (marks.last() != null) {
