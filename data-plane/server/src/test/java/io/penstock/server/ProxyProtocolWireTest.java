@@ -82,7 +82,7 @@ class ProxyProtocolWireTest {
         return socket;
     }
 
-    /** Reads no byte beyond the line, since TLS may follow. Empty at the end of the connection. */
+    /** Reads no byte beyond the line, since TLS may follow. Skips PINGs. Empty at the end of the connection. */
     private static String line(Socket socket) throws IOException {
         StringBuilder line = new StringBuilder();
         try {
@@ -92,7 +92,8 @@ class ProxyProtocolWireTest {
         } catch (SocketException _) {
             return "";
         }
-        return line.toString().strip();
+        String text = line.toString().strip();
+        return text.equals("PING") ? line(socket) : text;
     }
 
     @ParameterizedTest
