@@ -319,6 +319,7 @@ class ReplicasAndRotationTest {
 
     private void aNodeThatMissedARotationIsNotLockedOut() throws Exception {
         // The node's list is two rotations old and lacks the next standby key.
+        node.allowError("account JWT is not signed by a trusted operator");
         TestingProcess refused = installation.admin("keys", "rotate-signing-key");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("nodes need the current operator.conf");
