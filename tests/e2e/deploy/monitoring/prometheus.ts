@@ -73,10 +73,13 @@ export class Prometheus {
   }
 }
 
+const LABELS_AND_RANGES = /\{[^}]*\}|\[[^\]]*\]|\b(by|without|on|ignoring|group_left|group_right) *\([^)]*\)/g;
+const KEYWORDS = ['and', 'or', 'unless', 'bool', 'offset'];
+
 /** The metrics in a PromQL expression. */
 export function metricsOf(expression: string): string[] {
-  const names = expression.replace(/\{[^}]*\}|\[[^\]]*\]|\bby \([^)]*\)/g, '').match(/\b[a-z]\w*\b(?! *\()/g) ?? [];
-  return names.filter((name) => !['and', 'or', 'unless'].includes(name));
+  const names = expression.replace(LABELS_AND_RANGES, '').match(/\b[a-z]\w*\b(?! *\()/g) ?? [];
+  return names.filter((name) => !KEYWORDS.includes(name));
 }
 
 interface Dashboard {
