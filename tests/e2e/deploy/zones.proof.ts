@@ -1,5 +1,6 @@
 // The chart's pods, as a real API server and scheduler make them, run from the packaged images in three zones.
-import { readFileSync, statfsSync } from 'node:fs';
+import { readFileSync, rmSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { expect, test } from '@playwright/test';
 import { downloadCredential } from '../support/credentials.ts';
@@ -300,9 +301,12 @@ test('a node with a full disk stays alive and ready', async () => {
   const stream = await newStream('FULL');
   const node = await broker((await replicasOf(stream))?.leader);
   const folder = volumeFolder(node, 'data');
-  const { blocks, bfree, bsize } = statfsSync(folder);
   const publishers = await Publishers.start(ada.creds, stream);
-  run('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + 2 ** 21}`, folder]);
+  // The reserve is a twentieth of the disk. The ballast keeps it above the 16 MiB left free, however small the store is.
+  const ballast = join(folder, 'ballast');
+  run('fallocate', ['-l', '1G', ballast]);
+  const { blocks, bfree, bsize } = statfsSync(folder);
+  run('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + 2 ** 24}`, folder]);
   try {
     await expect
       .poll(async () => (await ask(node, 'metrics', '/healthz?js-enabled-only=1')).body)
@@ -311,6 +315,7 @@ test('a node with a full disk stays alive and ready', async () => {
     expect([await passes(node, livenessProbe), await passes(node, readinessProbe)]).toEqual([true, true]);
   } finally {
     run('mount', ['-o', 'remount,size=8g', folder]);
+    rmSync(ballast);
     await publishers.stop();
   }
 });
