@@ -35,9 +35,11 @@ provider_unit() {
 # The provider's pages have to be those of its schemas.
 provider_docs() {
   local before=$TOOLS/provider-docs
-  rm -rf "$before" && cp -r "$ROOT/terraform/docs" "$before"
+  rm -rf "$before" && cp -Rp "$ROOT/terraform/docs" "$before"
   (cd "$ROOT/terraform" && PATH=$(dirname -- "$TERRAFORM"):$PATH "$GO" generate ./... >/dev/null) || die "the provider's pages could not be generated"
   diff -r "$before" "$ROOT/terraform/docs" >&2 || die "the provider's pages were not up to date; they are now: commit terraform/docs"
+  # Restores the files' times. Newer pages would rebuild the console and the services.
+  cp -Rp "$before/." "$ROOT/terraform/docs"
 }
 
 # For suites that start many nodes which live for seconds: the optimising compiler would take more time than it gives
