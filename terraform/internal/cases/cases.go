@@ -275,7 +275,7 @@ resource "penstock_kv_entry" "x" {
   account = penstock_account.a.id
   name = "files"
   description = "invoices"
-  max_bytes = "10GiB"
+  max_bytes = "2GiB"
 }`},
 	{Name: "export", First: `resource "penstock_export" "x" {
   account = penstock_account.a.id
