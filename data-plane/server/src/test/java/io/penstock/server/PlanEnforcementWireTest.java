@@ -392,6 +392,27 @@ class PlanEnforcementWireTest {
     }
 
     @Test
+    void aDeletedStreamsRoomIsFreeForItsRestoreAtOnce() throws Exception {
+        push(-1, 100_000, -1, POOLED);
+        Connection client = connect(0);
+        // In two of the zones, the metadata leader knows the stream's size from another node's reports.
+        for (String zone : List.of("a", "b", "c")) {
+            String backup = directory.resolve("deleted-" + zone).toString();
+            create(client, "S", "\"placement\":{\"tags\":[\"az:" + zone + "\"]}");
+            client.request("S", new byte[60_000], ANSWER);
+            nodes.succeed(0, "stream", "backup", "S", backup, "--no-progress");
+            assertThat(api(client, "INFO", "").path("storage").asLong()).isGreaterThan(60_000);
+            api(client, "STREAM.DELETE.S", "");
+
+            nodes.succeed(0, "stream", "restore", backup, "--no-progress");
+
+            JsonNode state = api(client, "STREAM.INFO.S", "").path("state");
+            assertThat(state.path("messages").asInt()).isOne();
+            api(client, "STREAM.DELETE.S", "");
+        }
+    }
+
+    @Test
     void connectionsToThreeNodesAtOnceEndAtTheLimit() throws Exception {
         push(4, -1, -1);
 

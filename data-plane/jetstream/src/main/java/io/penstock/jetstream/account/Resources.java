@@ -76,7 +76,8 @@ public final class Resources {
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
         long all = account.node().storedBytes(memory);
         long serverMax = memory ? options.maxMemory() : options.maxStorage();
-        if (accountMax >= 0 && used + needed > accountMax) {
+        // A restore takes pooled room by an exact count. The reports read here may still include a deleted stream.
+        if (!account.limits().pooled() && accountMax >= 0 && used + needed > accountMax) {
             throw new JsException(LimitErrors.bytes(account.limits(), config, needed, accountMax - used));
         }
         if (serverMax >= 0 && all + local > serverMax) {
