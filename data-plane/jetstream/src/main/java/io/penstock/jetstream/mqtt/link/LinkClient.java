@@ -41,7 +41,7 @@ public final class LinkClient {
             return false;
         }
 
-        /** Called repeatedly while no leader is known. */
+        /** Called repeatedly while no leader is known, if a request waits or the link is needed. */
         default void searching() {}
 
         /** A new link is open. Requests made in this call go first, and are dropped unanswered if the link closes. */
@@ -173,7 +173,14 @@ public final class LinkClient {
         send(Frame.begin(Frame.Kind.HELLO, 0, links + 1, 0)
                 .text(account.loopContext().options().region()));
         searchLater();
-        listener.searching();
+        // Listeners create a missing stream. Without a need, that would undo a deletion or take a restore's place.
+        if (isInUse()) {
+            listener.searching();
+        }
+    }
+
+    private boolean isInUse() {
+        return heldBytes > 0 || listener.isNeeded();
     }
 
     private void searchLater() {
@@ -264,7 +271,7 @@ public final class LinkClient {
     }
 
     private void tick() {
-        if (heldBytes == 0 && !listener.isNeeded() && (frames == null || loop.steady() - lastUsed > MAX_IDLE_NANOS)) {
+        if (!isInUse() && (frames == null || loop.steady() - lastUsed > MAX_IDLE_NANOS)) {
             close();
             return;
         }

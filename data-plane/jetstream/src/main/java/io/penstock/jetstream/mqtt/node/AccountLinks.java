@@ -78,7 +78,7 @@ final class AccountLinks implements LinkClient.Listener {
         deadLetters = new DeadLetterClient(hosted.context(), host::assignments);
     }
 
-    /** An idle link also searches after both streams were deleted, which must not bring them back. */
+    /** A request may still wait after both streams were deleted, which must not bring them back. */
     private void createRetained() {
         if (creation.exists(MqttStreams.QUEUE)) {
             creation.createMissing();

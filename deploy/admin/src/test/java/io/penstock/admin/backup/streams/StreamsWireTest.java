@@ -16,6 +16,7 @@ import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Progress;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
+import io.penstock.admin.support.Pause;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.JetStreamClaimLimits;
@@ -291,6 +292,22 @@ class StreamsWireTest {
             assertMqttIsBack(mqttPort);
             assertMqttIsBack(westPort);
         }
+    }
+
+    @Test
+    void aNodeWithoutDevicesLeavesTheRetainedStreamToItsRestore() throws IOException {
+        fillMqtt(mqttPort);
+        List<Manifest.StreamCopy> copies = copy().copies();
+        // The node creates streams at most once a second.
+        Pause.of(Duration.ofSeconds(1));
+        link.api("STREAM.DELETE." + MqttStreams.RETAINED, Json.object());
+
+        Awaitility.await()
+                .during(Duration.ofSeconds(2))
+                .until(() -> link.info(MqttStreams.RETAINED).isEmpty());
+        new StreamRestore(nodes, backup, copies, workers).restore(/* survivors= */ true);
+
+        assertMqttIsBack(mqttPort);
     }
 
     private void fillMqtt(int port) {
