@@ -70,14 +70,14 @@ public final class Resources {
         }
         JetStreamOptions options = account.loopContext().options();
         account.loopContext().settle();
-        long used = used(account, config);
+        // A restore takes pooled room by an exact count later. Reports may still include a deleted stream.
+        long used = account.limits().pooled() ? 0 : used(account, config);
         long local = restoredLocally(account, config, bytes);
         long needed = local * times(account, config);
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
         long all = account.node().storedBytes(memory);
         long serverMax = memory ? options.maxMemory() : options.maxStorage();
-        // A restore takes pooled room by an exact count. The reports read here may still include a deleted stream.
-        if (!account.limits().pooled() && accountMax >= 0 && used + needed > accountMax) {
+        if (accountMax >= 0 && used + needed > accountMax) {
             throw new JsException(LimitErrors.bytes(account.limits(), config, needed, accountMax - used));
         }
         if (serverMax >= 0 && all + local > serverMax) {

@@ -78,9 +78,9 @@ final class AccountLinks implements LinkClient.Listener {
         deadLetters = new DeadLetterClient(hosted.context(), host::assignments);
     }
 
-    /** A request may still wait after both streams were deleted, which must not bring them back. */
+    /** A request can outlive its connection and the streams' deletion, and must not bring them back. */
     private void createRetained() {
-        if (creation.exists(MqttStreams.QUEUE)) {
+        if (isNeeded() && creation.exists(MqttStreams.QUEUE)) {
             creation.createMissing();
         }
     }

@@ -132,6 +132,9 @@ public final class StreamRestore {
             if (existing.isPresent()) {
                 boolean original = existing.get().path("created").asText().equals(stream.created());
                 boolean restored = sent.contains(stream) || !(survivors || original);
+                if (MqttStreams.isMqtt(name) && !original && !sent.contains(stream)) {
+                    warn(stream, "exists and is kept. Unless an earlier run restored it, it lacks the backup's data");
+                }
                 if (lacksReplicas(existing.get(), config)) {
                     if (restored) {
                         addReplicas(link, existing.get(), config);

@@ -308,6 +308,21 @@ class StreamsWireTest {
         new StreamRestore(nodes, backup, copies, workers).restore(/* survivors= */ true);
 
         assertMqttIsBack(mqttPort);
+        assertThat(output.toString()).doesNotContain("is kept");
+    }
+
+    @Test
+    void warnsOfAnMqttStreamThatTookThePlaceOfTheBackups() throws IOException {
+        fillMqtt(mqttPort);
+        List<Manifest.StreamCopy> copies = copy().copies();
+        link.api("STREAM.DELETE." + MqttStreams.RETAINED, Json.object());
+        try (MqttWireClient early = device(mqttPort, "early")) {
+            early.publish(Publish.of("b", "newer", 1).retained());
+        }
+
+        new StreamRestore(nodes, backup, copies, workers).restore(/* survivors= */ true);
+
+        assertThat(output.toString()).contains(MqttStreams.RETAINED + " of account a exists and is kept");
     }
 
     private void fillMqtt(int port) {
