@@ -50,6 +50,8 @@ TEXT
 pom_value() { sed -n "/<$1>/{s|.*<$1>\(.*\)</$1>.*|\1|p;q;}" "$ROOT/pom.xml"; }
 
 build_packager() {
+  # The checked build of ./penstock test deletes class files.
+  [ -e "$PACKAGER/classes/io/penstock/packager/Main.class" ] || rm -f "$PACKAGER/.stamp"
   newer "$PACKAGER/.stamp" deploy/packaging/packager || return 0
   rm -rf "$PACKAGER"
   step "Building the packager" mvn_run -f deploy/packaging/packager/pom.xml package
