@@ -32,14 +32,15 @@ provider_unit() {
   (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -vet=off -count=1 -timeout 30m ./...)
 }
 
-# The provider's pages have to be those of its schemas.
+# Checks that the provider's pages match its schemas. It generates them in a copy, because newer pages would make
+# another suite rebuild the console and the services.
 provider_docs() {
-  local before=$TOOLS/provider-docs
-  rm -rf "$before" && cp -Rp "$ROOT/terraform/docs" "$before"
-  (cd "$ROOT/terraform" && PATH=$(dirname -- "$TERRAFORM"):$PATH "$GO" generate ./... >/dev/null) || die "the provider's pages could not be generated"
-  diff -r "$before" "$ROOT/terraform/docs" >&2 || die "the provider's pages were not up to date; they are now: commit terraform/docs"
-  # Restores the files' times. Newer pages would rebuild the console and the services.
-  cp -Rp "$before/." "$ROOT/terraform/docs"
+  local copy=$TOOLS/provider-docs
+  rm -rf "$copy" && cp -Rp "$ROOT/terraform" "$copy"
+  (cd "$copy" && PATH=$(dirname -- "$TERRAFORM"):$PATH "$GO" generate ./... >/dev/null) || die "the provider's pages could not be generated"
+  diff -r "$ROOT/terraform/docs" "$copy/docs" >&2 && return
+  rm -r "$ROOT/terraform/docs" && cp -R "$copy/docs" "$copy/templates" "$ROOT/terraform"
+  die "the provider's pages were not up to date; they are now: commit terraform/docs and terraform/templates"
 }
 
 # For suites that start many nodes which live for seconds: the optimising compiler would take more time than it gives
