@@ -87,6 +87,34 @@ class ReconcileTest extends ApiTest {
     }
 
     @Test
+    void groupCanBeRotatedBeforeItsFirstSync() {
+        Tenant tenant = Tenant.signedUp(base, "newgroup");
+        String group = createUnsynced(tenant, tenant.accountPath() + "/signing-key-groups");
+
+        Answer rotated = tenant.api().post("/v1/signing-key-groups/" + group + "/actions/rotate", Map.of());
+
+        assertThat(rotated.status()).isEqualTo(200);
+    }
+
+    @Test
+    void revocationsWorkBeforeTheAccountsFirstSync() {
+        Tenant tenant = Tenant.signedUp(base, "newaccount");
+        String account = createUnsynced(tenant, "/v1/projects/" + tenant.project() + "/accounts");
+        String path = "/v1/accounts/" + account + "/revocations";
+
+        assertThat(tenant.api().post(path, Map.of("public_key", "*")).status()).isEqualTo(201);
+        assertThat(tenant.api().get(path).text("data.0.public_key")).isEqualTo("*");
+    }
+
+    private String createUnsynced(Tenant tenant, String collection) {
+        accountService.down(true);
+        Answer created = tenant.api().post(collection, Map.of("name", "new"));
+        accountService.down(false);
+        assertThat(created.status()).isEqualTo(201);
+        return created.text("id");
+    }
+
+    @Test
     void revokeTakesBackWhatWasIssued() {
         Tenant tenant = Tenant.signedUp(base, "revoke");
         Answer made =

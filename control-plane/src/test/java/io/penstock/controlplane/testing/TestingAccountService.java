@@ -275,6 +275,7 @@ public class TestingAccountService implements AccountService {
     @Override
     public Instant revoke(Reason why, String accountId, String userPublicKey, String reason, Instant before) {
         reachable();
+        requireKnown(accounts, accountId);
         revoked.add(userPublicKey);
         Instant until = before == null ? Instant.now() : before;
         revocations
@@ -292,6 +293,7 @@ public class TestingAccountService implements AccountService {
     @Override
     public List<Revocation> revocations(Reason why, String accountId) {
         reachable();
+        requireKnown(accounts, accountId);
         return List.copyOf(revocations
                 .getOrDefault(accountId, new ConcurrentSkipListMap<>())
                 .values());
@@ -315,6 +317,7 @@ public class TestingAccountService implements AccountService {
     @Override
     public GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds) {
         reachable();
+        requireKnown(groups, groupId);
         return new GroupStatus(groupId, key("A", "B" + groupId), 2L, "synced");
     }
 
@@ -328,6 +331,12 @@ public class TestingAccountService implements AccountService {
     public List<LedgerEntry> ledger(Reason why, String accountId) {
         reachable();
         return new ArrayList<>(ledger.getOrDefault(accountId, List.of()));
+    }
+
+    private static void requireKnown(Map<String, ?> known, String id) {
+        if (!known.containsKey(id)) {
+            throw ProblemException.of(ErrorCode.DEPENDENCY_FAILED, "account-service: not_found");
+        }
     }
 
     private void reachable() {

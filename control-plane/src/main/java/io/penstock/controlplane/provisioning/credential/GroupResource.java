@@ -19,6 +19,7 @@ import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.provisioning.reconcile.Reconciler;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncQueue;
@@ -69,6 +70,7 @@ public class GroupResource {
     private final UserRepository users;
     private final Accounts factory;
     private final AccountService accountService;
+    private final Reconciler reconciler;
     private final CredentialViews views;
     private final TemplateCheck check;
     private final SyncQueue queue;
@@ -85,6 +87,7 @@ public class GroupResource {
             UserRepository users,
             Accounts factory,
             AccountService accountService,
+            Reconciler reconciler,
             CredentialViews views,
             TemplateCheck check,
             SyncQueue queue,
@@ -101,6 +104,7 @@ public class GroupResource {
         this.users = users;
         this.factory = factory;
         this.accountService = accountService;
+        this.reconciler = reconciler;
         this.views = views;
         this.check = check;
         this.queue = queue;
@@ -280,6 +284,10 @@ public class GroupResource {
                     "You hold this group's key, so the service cannot rotate it. Add a group with a new key, then delete this one.");
         }
         return commands.of(() -> {
+                    // A new group reaches account-service with its first sync.
+                    if (before.publicKey() == null) {
+                        reconciler.now(caller.onResource(id, Scope::orgId), before.accountId());
+                    }
                     accountService.rotateGroup(
                             caller.reason("signing_key_group.rotate"), before.accountId(), id, overlap.toSeconds());
                     return commands.commit(id, scope -> {

@@ -16,6 +16,8 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.support.problem.ErrorCode;
@@ -55,6 +57,7 @@ public class RevocationResource {
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
     private final AccountService accountService;
+    private final Reconciler reconciler;
     private final Paging paging;
     private final Commands commands;
     private final Clock clock;
@@ -64,6 +67,7 @@ public class RevocationResource {
             AccountRepository accounts,
             IssuanceRepository issuances,
             AccountService accountService,
+            Reconciler reconciler,
             Paging paging,
             Commands commands,
             Clock clock,
@@ -73,6 +77,7 @@ public class RevocationResource {
         this.accounts = accounts;
         this.issuances = issuances;
         this.accountService = accountService;
+        this.reconciler = reconciler;
         this.paging = paging;
         this.commands = commands;
         this.clock = clock;
@@ -217,8 +222,12 @@ public class RevocationResource {
                 .noContent();
     }
 
+    /** Checks the caller's access, and syncs a new account that account-service may not have yet. */
     private void check(String account) {
-        caller.onResource(account, scope -> accounts.get(scope, account));
+        AccountEntity row = caller.onResource(account, scope -> accounts.get(scope, account));
+        if (row.publicKey == null) {
+            reconciler.now(row.orgId, account);
+        }
     }
 
     private AccountService.Revocation find(String account, String key) {
