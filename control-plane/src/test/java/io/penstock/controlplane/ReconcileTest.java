@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.group.GroupEntity;
+import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
@@ -104,6 +109,50 @@ class ReconcileTest extends ApiTest {
 
         assertThat(tenant.api().post(path, Map.of("public_key", "*")).status()).isEqualTo(201);
         assertThat(tenant.api().get(path).text("data.0.public_key")).isEqualTo("*");
+    }
+
+    @Test
+    void deviceTopicsChangeBeforeTheAccountsFirstSync() {
+        Tenant tenant = Tenant.signedUp(base, "newtopics");
+        ApiClient api = tenant.api();
+        var topics = List.of(
+                "{{tag(penstock-mqtt-pub)}}", "{{tag(penstock-mqtt-pub-tree)}}", "{{tag(penstock-mqtt-pub-tree)}}.>");
+        var devices = Map.of("name", "devices", "template", Map.of("publish", Map.of("allow", topics)));
+        accountService.down(true);
+        String account = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "new"))
+                .text("id");
+        String path = "/v1/accounts/" + account;
+        String group = api.post(path + "/signing-key-groups", devices).text("id");
+        String user = api.post(path + "/users", Map.of("name", "lamp", "signing_key_group_id", group))
+                .text("id");
+        accountService.down(false);
+
+        Answer changed =
+                api.patch("/v1/users/" + user, Map.of("tags", List.of("penstock-mqtt-pub:a")), "If-Match", "*");
+
+        assertThat(changed.status()).as("%s", changed.body()).isEqualTo(200);
+        assertThat(accountService.deviceTags(user)).containsExactly("penstock-mqtt-pub:a");
+    }
+
+    @Test
+    void groupDeletedDuringItsFirstSyncLeavesNoKey() {
+        Tenant tenant = Tenant.signedUp(base, "gonegroup");
+        accountService.down(true);
+        String id = tenant.api()
+                .post(tenant.accountPath() + "/signing-key-groups", Map.of("name", "new"))
+                .text("id");
+        GroupEntity read = bean(Tenancy.class)
+                .runAs(tenant.org(), _ -> bean(GroupRepository.class).findById(id));
+        accountService.down(false);
+        assertThat(tenant.api()
+                        .delete("/v1/signing-key-groups/" + id, "If-Match", "*")
+                        .status())
+                .isEqualTo(204);
+
+        bean(Reconciler.class).sendGroup(new Reason("system:reconciler", "account.reconcile", "req"), read);
+
+        // A worker may be sending the group too.
+        Await.until(Duration.ofSeconds(10), () -> accountService.group(id) == null ? id : null);
     }
 
     private String createUnsynced(Tenant tenant, String collection) {

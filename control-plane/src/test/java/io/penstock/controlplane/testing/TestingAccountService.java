@@ -263,6 +263,7 @@ public class TestingAccountService implements AccountService {
     @Override
     public void putDeviceTopics(Reason why, String accountId, String userId, DeviceTopics topics) {
         reachable();
+        requireKnown(accounts, accountId);
         deviceTopics.merge(userId, topics, (held, given) -> given.version() > held.version() ? given : held);
     }
 

@@ -122,6 +122,11 @@ public class Reconciler {
         }
     }
 
+    /** Sends the account now, if account-service may not have it yet. */
+    public void sendAccountIfNew(Reason why, String orgId, String accountId) {
+        known(why, orgId, accountId);
+    }
+
     /** Sends one group now, and throws if account-service refuses it. */
     public void sendGroup(Reason why, GroupEntity group) {
         push(why, group, views.defaultPermissions(known(why, group.orgId, group.accountId)));

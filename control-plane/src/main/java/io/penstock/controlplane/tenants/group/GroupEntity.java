@@ -51,8 +51,8 @@ public class GroupEntity extends TenantEntity {
                 : Map.of("name", name);
     }
 
-    /** Whether account-service may not know the tenant's key yet, and so could not remember its deletion. */
+    /** Whether account-service may not know the group yet, and so could not remember its deletion. */
     public boolean awaitsRegistration() {
-        return tenantHeld && keyVersion == null;
+        return keyVersion == null;
     }
 }
