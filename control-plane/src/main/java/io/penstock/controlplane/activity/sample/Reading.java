@@ -62,9 +62,10 @@ final class Reading {
     }
 
     /** Adds statuses and consumers to the infos of streams. */
-    List<StreamSample> streams(List<StreamInfo> infos) {
-        List<StreamInfo> led = infos.stream().filter(StreamInfo::hasState).toList();
-        Map<String, Rows> listed = consumerInfos(led);
+    List<StreamSample> streams(List<StreamInfo> earlier) {
+        Map<String, JsonNode> statuses = streamStatuses(withState(earlier));
+        List<StreamInfo> infos = refreshDiscarding(earlier, statuses);
+        Map<String, Rows> listed = consumerInfos(withState(infos));
         Map<String, List<ConsumerSample>> consumers =
                 consumers(listed.values().stream()
                                 .flatMap(list -> list.rows().stream())
@@ -73,7 +74,6 @@ final class Reading {
                         .stream()
                         .sorted(Comparator.comparing(ConsumerSample::name))
                         .collect(Collectors.groupingBy(ConsumerSample::stream));
-        Map<String, JsonNode> statuses = streamStatuses(led);
 
         return infos.stream()
                 .sorted(Comparator.comparing(StreamInfo::name))
@@ -83,6 +83,28 @@ final class Reading {
                         consumers.getOrDefault(info.name(), List.of()),
                         listed.getOrDefault(info.name(), Rows.FAILED).complete()))
                 .toList();
+    }
+
+    private static List<StreamInfo> withState(List<StreamInfo> infos) {
+        return infos.stream().filter(StreamInfo::hasState).toList();
+    }
+
+    /**
+     * Reads the infos of streams that discard messages again. The advisor judges each counted drop once, so a stream's state and
+     * consumers must be no older than its status.
+     */
+    private List<StreamInfo> refreshDiscarding(List<StreamInfo> infos, Map<String, JsonNode> statuses) {
+        Map<Boolean, List<StreamInfo>> discarding = infos.stream()
+                .collect(Collectors.partitioningBy(info -> statuses.getOrDefault(info.name(), UNKNOWN)
+                                .path("discarded")
+                                .asLong()
+                        > 0));
+        List<StreamInfo> all = inParallel(discarding.get(true), info -> {
+            StreamInfo current = new StreamInfo(ask("STREAM.INFO." + info.name(), null));
+            return current.hasState() ? current : info;
+        });
+        all.addAll(discarding.get(false));
+        return all;
     }
 
     /** Adds status and lag to the infos of consumers; when the bound is hit, to those that are furthest behind. */
