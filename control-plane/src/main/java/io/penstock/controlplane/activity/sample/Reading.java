@@ -62,10 +62,53 @@ final class Reading {
     }
 
     /** Adds statuses and consumers to the infos of streams. */
-    List<StreamSample> streams(List<StreamInfo> earlier) {
-        Map<String, JsonNode> statuses = streamStatuses(withState(earlier));
-        List<StreamInfo> infos = refreshDiscarding(earlier, statuses);
-        Map<String, Rows> listed = consumerInfos(withState(infos));
+    List<StreamSample> streams(List<StreamInfo> infos) {
+        List<StreamInfo> led = infos.stream().filter(StreamInfo::hasState).toList();
+        List<StreamSample> samples = withConsumers(infos);
+        Map<String, JsonNode> statuses = streamStatuses(led);
+        Map<String, StreamSample> reread = rereadDiscarding(samples, statuses);
+        return samples.stream()
+                .map(one -> reread.getOrDefault(one.info().name(), one))
+                .map(one -> new StreamSample(
+                        one.info(),
+                        statuses.getOrDefault(one.info().name(), UNKNOWN),
+                        one.consumers(),
+                        one.consumersComplete()))
+                .toList();
+    }
+
+    /**
+     * Rereads the streams that discarded messages during this reading. The advisor judges each counted drop once, so it needs a state
+     * and consumers that are no older than the status. This runs last, so that its requests take no time from the others.
+     */
+    private Map<String, StreamSample> rereadDiscarding(List<StreamSample> samples, Map<String, JsonNode> statuses) {
+        List<StreamInfo> discarding = samples.stream()
+                .filter(StreamSample::consumersComplete)
+                .map(StreamSample::info)
+                .filter(info -> statuses.getOrDefault(info.name(), UNKNOWN)
+                                .path("discarded")
+                                .asLong()
+                        > 0)
+                .toList();
+        List<StreamInfo> advanced = inParallel(discarding, this::infoIfAdvanced).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        return withConsumers(advanced).stream()
+                .filter(one -> one.consumersComplete()
+                        && one.consumers().stream()
+                                .allMatch(consumer -> consumer.status().isObject()))
+                .collect(Collectors.toMap(one -> one.info().name(), Function.identity()));
+    }
+
+    /** Returns the stream's current info if its first sequence has grown. */
+    private Optional<StreamInfo> infoIfAdvanced(StreamInfo earlier) {
+        return Optional.of(new StreamInfo(ask("STREAM.INFO." + earlier.name(), null)))
+                .filter(now -> now.created().equals(earlier.created()) && now.firstSeq() > earlier.firstSeq());
+    }
+
+    private List<StreamSample> withConsumers(List<StreamInfo> infos) {
+        Map<String, Rows> listed =
+                consumerInfos(infos.stream().filter(StreamInfo::hasState).toList());
         Map<String, List<ConsumerSample>> consumers =
                 consumers(listed.values().stream()
                                 .flatMap(list -> list.rows().stream())
@@ -79,32 +122,10 @@ final class Reading {
                 .sorted(Comparator.comparing(StreamInfo::name))
                 .map(info -> new StreamSample(
                         info,
-                        statuses.getOrDefault(info.name(), UNKNOWN),
+                        UNKNOWN,
                         consumers.getOrDefault(info.name(), List.of()),
                         listed.getOrDefault(info.name(), Rows.FAILED).complete()))
                 .toList();
-    }
-
-    private static List<StreamInfo> withState(List<StreamInfo> infos) {
-        return infos.stream().filter(StreamInfo::hasState).toList();
-    }
-
-    /**
-     * Reads the infos of streams that discard messages again. The advisor judges each counted drop once, so a stream's state and
-     * consumers must be no older than its status.
-     */
-    private List<StreamInfo> refreshDiscarding(List<StreamInfo> infos, Map<String, JsonNode> statuses) {
-        Map<Boolean, List<StreamInfo>> discarding = infos.stream()
-                .collect(Collectors.partitioningBy(info -> statuses.getOrDefault(info.name(), UNKNOWN)
-                                .path("discarded")
-                                .asLong()
-                        > 0));
-        List<StreamInfo> all = inParallel(discarding.get(true), info -> {
-            StreamInfo current = new StreamInfo(ask("STREAM.INFO." + info.name(), null));
-            return current.hasState() ? current : info;
-        });
-        all.addAll(discarding.get(false));
-        return all;
     }
 
     /** Adds status and lag to the infos of consumers; when the bound is hit, to those that are furthest behind. */

@@ -128,6 +128,19 @@ class ReadingTest {
         assertThat(streams).hasSize(2).allMatch(one -> one.consumers().size() == 1);
     }
 
+    @Test
+    void aSlowStatusLeavesTheConsumersRead() {
+        JetStreamCalls account = account(2, _ -> 1);
+        AtomicInteger seconds = new AtomicInteger();
+        JetStreamCalls slow = (api, body) -> {
+            seconds.addAndGet("STREAM.STATUS.S0".equals(api) ? 5 : 0);
+            return account.call(api, body);
+        };
+        Reading reading = new Reading(slow, SampleBounds.QUICK, () -> START.plusSeconds(seconds.get()));
+
+        assertThat(reading.streams(infos(reading.streamInfos()))).hasSize(2).allMatch(StreamSample::consumersComplete);
+    }
+
     private static JsonNode page(String field, ObjectNode query, int total, IntFunction<JsonNode> row) {
         ObjectNode page = json("{}").put("total", total);
         int offset = query.path("offset").asInt();
