@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-account-service-parent</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-account-service</artifactId>
   <name>Penstock account-service: custody of signing keys, issuing, claims on the nodes</name>
