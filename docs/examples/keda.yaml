@@ -19,6 +19,9 @@ spec:
     name: encoder
   minReplicaCount: 0
   maxReplicaCount: 20
+  fallback: # keeps workers running while the REST API is unavailable
+    failureThreshold: 3
+    replicas: 2
   triggers:
     - type: metrics-api
       authenticationRef:
@@ -26,5 +29,6 @@ spec:
       metadata:
         url: ENDPOINT/v1/accounts/ACCOUNT/streams/VIDEOS/consumers/encoder?include_status=true
         valueLocation: lag_messages
+        # A worker's batch must not exceed this, or new workers get nothing. Go and Java take 500 by default.
         targetValue: '10' # messages for each worker
         authMode: bearer

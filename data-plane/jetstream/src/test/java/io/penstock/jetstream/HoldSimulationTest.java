@@ -112,7 +112,7 @@ class HoldSimulationTest {
             HoldTable worker = workers.get(random.nextInt(workers.size()));
             byte[] headers = message.headers().getBytes(UTF_8);
             long now = nodes.cluster.now();
-            worker.add(HoldMark.read(message.reply(), headers, 0, headers.length), now);
+            worker.add("1", HoldMark.read(message.reply(), headers, 0, headers.length), now);
             boolean hangs = random.nextInt(8) == 0;
             running.put(
                     message.payload(),

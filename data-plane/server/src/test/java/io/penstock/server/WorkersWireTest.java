@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -119,18 +120,21 @@ class WorkersWireTest {
     }
 
     @Test
-    void aPrefetchThatOutlastsTheClientsHeartbeatAlarmIsDoneOnce() throws Exception {
-        queue("PREFETCH", 100, LONG_WAIT + HOLD);
+    void aPoolsPrefetchThatOutlastsTheClientsHeartbeatAlarmIsDoneOnce() throws Exception {
+        queue("PREFETCH", 200, LONG_WAIT + HOLD);
         try (TestingClient client = worker(1)) {
             // The client checks for silence every 4.5 s, and pulls again only after 25 jobs.
             ConsumeOptions options =
                     ConsumeOptions.builder().batchSize(100).expiresIn(3000).build();
-            client.nats().getConsumerContext("PREFETCH", "c").consume(options, job -> {
-                TimeUnit.SECONDS.sleep(job.metaData().streamSequence() <= 10 ? 1 : 0);
-                job.ack();
-            });
-            client.await("CONSUMER.INFO.PREFETCH.c", "/ack_floor/stream_seq", 100);
-            client.await("CONSUMER.INFO.PREFETCH.c", "/delivered/consumer_seq", 100);
+            for (int worker = 0; worker < 2; worker++) {
+                AtomicInteger done = new AtomicInteger();
+                client.nats().getConsumerContext("PREFETCH", "c").consume(options, job -> {
+                    TimeUnit.SECONDS.sleep(done.incrementAndGet() <= 10 ? 1 : 0);
+                    job.ack();
+                });
+            }
+            client.await("CONSUMER.INFO.PREFETCH.c", "/ack_floor/stream_seq", 200);
+            client.await("CONSUMER.INFO.PREFETCH.c", "/delivered/consumer_seq", 200);
         }
     }
 

@@ -3,7 +3,7 @@ package io.penstock.broker.client;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.hold.HoldHeartbeats;
+import io.penstock.broker.hold.HoldTicker;
 import io.penstock.broker.hold.WorkerHolds;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
@@ -20,13 +20,17 @@ import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** One NATS client, from accept to close. The protocol itself is in {@link ClientSession}. */
 public final class ClientConnection extends UserConnection {
+    /** Clients of these languages answer no ping while a job blocks their event loop. */
+    private static final Pattern EVENT_LOOP_CLIENTS = Pattern.compile("python|nats\\.(js|ws|deno)|node|php|rust");
+
     public final ClientSession session;
 
     final WorkerHolds workerHolds;
-    private final HoldHeartbeats heartbeats;
+    private final HoldTicker holdTicker;
 
     /** Written by the loop before the connection is in any graph; read by all lanes. */
     boolean echo = true;
@@ -40,7 +44,7 @@ public final class ClientConnection extends UserConnection {
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
         this.workerHolds = new WorkerHolds(lane.loop);
-        this.heartbeats = new HoldHeartbeats(lane.loop, workerHolds, () -> publisher.pulled.sendHeartbeats(this));
+        this.holdTicker = new HoldTicker(lane.loop, workerHolds, this::whileHolding);
         this.session = new ClientSession(this);
         applyTrace();
     }
@@ -78,13 +82,25 @@ public final class ClientConnection extends UserConnection {
     }
 
     @Override
-    public void hold(Lane from, RoutingAccount account, HoldMark mark) {
+    public void hold(Lane from, RoutingAccount account, String sid, HoldMark mark) {
         // The node must not send acks that the client itself may not send.
         boolean mayAck = tracksReplies || permissions().canPublish(mark.ackSubject());
-        if (mayAck && !workerHolds.add(account, mark)) {
+        if (mayAck && !workerHolds.add(account, sid, mark)) {
             account.graph().lane(from).unheld++;
-        } else if (mayAck && isJava()) {
-            heartbeats.start();
+        } else if (mayAck) {
+            holdTicker.start();
+        }
+    }
+
+    private void whileHolding() {
+        if (isClosing()) {
+            return;
+        }
+        publisher.pulled.sendHeartbeats(this);
+        if (EVENT_LOOP_CLIENTS.matcher(String.valueOf(request().language())).lookingAt()) {
+            keepAlive().probeHost();
+        } else {
+            keepAlive().probePeer();
         }
     }
 
@@ -150,6 +166,7 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     void unsubscribed(String sid) {
+        publisher.pulled.unsubscribed(sid);
         if (trace != null) {
             trace.ended(sid);
         }

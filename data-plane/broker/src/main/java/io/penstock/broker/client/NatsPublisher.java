@@ -71,7 +71,7 @@ final class NatsPublisher implements Consumer<byte[]> {
         int receivers = publisher.route(message);
         if (receivers == 0) {
             publisher.countUnrouted(message.subjectSlice());
-            publisher.pulled.unrouted(message.subjectSlice());
+            publisher.pulled.unrouted(message.subjectSlice(), message.replySlice());
         }
         if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
             connection.sendStatus(message.reply(), "NATS/1.0 503\r\nNats-Subject: " + message.subject() + "\r\n\r\n");

@@ -6,16 +6,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeSet;
 
 /** The messages that one worker holds, and the acks that are due for them. It reads no clock and is not thread-safe. */
 public final class HoldTable {
-    /** The heap of an entry with its string and its nodes in both collections. */
-    private static final int ENTRY_BYTES = 176;
+    /** The heap of an entry with its mark, its strings and its nodes in the collections. */
+    private static final int ENTRY_BYTES = 320;
 
-    private static final int MAX_SEARCHED_ENTRIES = 2_000;
     private static final long MIN_INTERVAL_NANOS = 100_000_000L;
 
     /** With three progress acks in each wait, one may be lost. */
@@ -24,21 +25,41 @@ public final class HoldTable {
     private static final byte[] PROGRESS = "+WPI".getBytes(StandardCharsets.US_ASCII);
 
     /** @param returns whether it gives the message back; otherwise it reports progress */
-    public record Ack(String subject, boolean returns) {
+    public record Ack(HoldMark mark, boolean returns, boolean begun, long ageNanos) {
+        public String subject() {
+            return mark.ackSubject();
+        }
+
         public byte[] body() {
-            return returns ? HoldMark.nak() : PROGRESS.clone();
+            return returns ? mark.nak(begun) : mark.progress(ageNanos);
         }
     }
 
-    private record Entry(String subject, long interval, long bound, long end, long due) {
-        Entry next(long now, long until) {
-            return new Entry(subject, interval, bound, until, now + Math.min(interval, until - now));
+    /** @param since the delivery, or the worker's own last progress ack */
+    private record Entry(HoldMark mark, String sid, long since, long due) {
+        static Entry of(HoldMark mark, String sid, long since, long now) {
+            long interval = Math.max(MIN_INTERVAL_NANOS, mark.waitNanos() / ACKS_PER_WAIT);
+            return new Entry(mark, sid, since, now + Math.min(interval, since + mark.boundNanos() - now));
         }
+
+        String subject() {
+            return mark.ackSubject();
+        }
+    }
+
+    /** The entries of one subscription. */
+    private static final class Batch {
+        int size;
+        boolean firstReturned;
     }
 
     private final TreeSet<Entry> byDue =
             new TreeSet<>(Comparator.comparingLong(Entry::due).thenComparing(Entry::subject));
-    private Map<String, Entry> bySubject = new HashMap<>();
+
+    /** In the order of delivery. */
+    private SequencedMap<String, Entry> bySubject = new LinkedHashMap<>();
+
+    private Map<String, Batch> bySid = new HashMap<>();
 
     /** The most entries that {@link #bySubject} has had. */
     private int peak;
@@ -50,30 +71,29 @@ public final class HoldTable {
         return Arrays.equals(body, PROGRESS);
     }
 
-    static long cost(String subject) {
-        return (long) ENTRY_BYTES + subject.length();
+    static long cost(String sid, HoldMark mark) {
+        return (long) ENTRY_BYTES + sid.length() + mark.ackSubject().length();
     }
 
-    public void add(HoldMark mark, long now) {
-        long interval = Math.max(MIN_INTERVAL_NANOS, mark.waitNanos() / ACKS_PER_WAIT);
-        long bound = mark.boundNanos();
-        put(new Entry(mark.ackSubject(), interval, bound, now + bound, now + Math.min(interval, bound)));
+    public void add(String sid, HoldMark mark, long now) {
+        remove(mark.ackSubject());
+        put(Entry.of(mark, sid, now, now));
+        bySid.computeIfAbsent(sid, _ -> new Batch()).size++;
+        bytes += cost(sid, mark);
+        peak = Math.max(peak, size());
     }
 
     /** Restarts a message's bound, because the worker itself has reported progress. */
     public void renew(String subject, long now) {
         Entry entry = bySubject.get(subject);
         if (entry != null) {
-            put(entry.next(now, now + entry.bound));
+            put(Entry.of(entry.mark, entry.sid, now, now));
         }
     }
 
     private void put(Entry entry) {
-        Entry before = bySubject.put(entry.subject, entry);
-        if (before == null) {
-            bytes += cost(entry.subject);
-            peak = Math.max(peak, size());
-        } else {
+        Entry before = bySubject.put(entry.subject(), entry);
+        if (before != null) {
             byDue.remove(before);
         }
         byDue.add(entry);
@@ -85,18 +105,20 @@ public final class HoldTable {
             return;
         }
         byDue.remove(entry);
-        bytes -= cost(subject);
+        bytes -= cost(entry.sid, entry.mark);
+        if (--bySid.get(entry.sid).size == 0) {
+            bySid.remove(entry.sid);
+        }
         if (size() < peak / 64) {
             // A hash map never shrinks its array.
-            bySubject = new HashMap<>(bySubject);
+            bySubject = new LinkedHashMap<>(bySubject);
+            bySid = new HashMap<>(bySid);
             peak = size();
         }
     }
 
-    /** Whether it has a message of {@code stream.consumer}. A table that is too large to search is assumed to. */
-    boolean mayHold(String consumer) {
-        String tokens = "." + consumer + ".";
-        return size() > MAX_SEARCHED_ENTRIES || bySubject.keySet().stream().anyMatch(ack -> ack.contains(tokens));
+    boolean holdsFor(String sid) {
+        return bySid.containsKey(sid);
     }
 
     /** Makes every message due for its return, because the worker is gone. */
@@ -108,14 +130,17 @@ public final class HoldTable {
     public List<Ack> takeDue(long now, int most) {
         List<Ack> acks = new ArrayList<>();
         while (acks.size() < most && nextDue(now) <= now) {
-            Entry entry = byDue.first();
-            boolean returns = abandoned || entry.end <= now;
+            Entry entry = abandoned ? bySubject.firstEntry().getValue() : byDue.first();
+            long age = now - entry.since;
+            boolean returns = abandoned || age >= entry.mark.boundNanos();
+            Batch batch = bySid.get(entry.sid);
+            acks.add(new Ack(entry.mark, returns, !batch.firstReturned, age));
+            batch.firstReturned = abandoned;
             if (returns) {
-                remove(entry.subject);
+                remove(entry.subject());
             } else {
-                put(entry.next(now, entry.end));
+                put(Entry.of(entry.mark, entry.sid, entry.since, now));
             }
-            acks.add(new Ack(entry.subject, returns));
         }
         return acks;
     }

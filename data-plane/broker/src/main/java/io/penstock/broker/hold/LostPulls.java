@@ -12,39 +12,38 @@ import java.util.function.Predicate;
  * Tells a client to pull again when a stream that lost its pull request has a leader again. Otherwise the client would
  * idle until it misses two heartbeats. Owned by the connection's loop.
  */
-public final class LostPulls {
+public final class LostPulls<P> {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     /** Client libraries pull again by themselves within this time. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final ScheduledExecutorService loop;
-    private final Predicate<String> hasLeader;
-    private final Consumer<String> notify;
-    private final Map<String, Long> lostAt = new HashMap<>();
+    private final Predicate<P> hasLeader;
+    private final Consumer<P> notify;
+    private final Map<P, Long> lostAt = new HashMap<>();
     private boolean scheduled;
 
-    /** Both callbacks take a consumer as {@code stream.consumer}. */
-    public LostPulls(ScheduledExecutorService loop, Predicate<String> hasLeader, Consumer<String> notify) {
+    public LostPulls(ScheduledExecutorService loop, Predicate<P> hasLeader, Consumer<P> notify) {
         this.loop = loop;
         this.hasLeader = hasLeader;
         this.notify = notify;
     }
 
-    public void add(String consumer) {
-        lostAt.put(consumer, System.nanoTime());
+    public void add(P pull) {
+        lostAt.put(pull, System.nanoTime());
         schedule();
     }
 
     /** A new pull replaces the lost one, unless the stream still has no leader. */
-    public void pulledAgain(String consumer) {
-        if (lostAt.containsKey(consumer) && hasLeader.test(consumer)) {
-            remove(consumer);
+    public void pulledAgain(P pull) {
+        if (lostAt.containsKey(pull) && hasLeader.test(pull)) {
+            remove(pull);
         }
     }
 
-    public void remove(String consumer) {
-        lostAt.remove(consumer);
+    public void remove(P pull) {
+        lostAt.remove(pull);
     }
 
     private void schedule() {
@@ -58,9 +57,9 @@ public final class LostPulls {
         scheduled = false;
         long now = System.nanoTime();
         lostAt.values().removeIf(since -> now - since > MAX_WAIT.toNanos());
-        for (String consumer : lostAt.keySet().stream().filter(hasLeader).toList()) {
-            remove(consumer);
-            notify.accept(consumer);
+        for (P pull : lostAt.keySet().stream().filter(hasLeader).toList()) {
+            remove(pull);
+            notify.accept(pull);
         }
         schedule();
     }

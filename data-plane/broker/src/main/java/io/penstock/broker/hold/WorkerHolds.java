@@ -54,7 +54,7 @@ public final class WorkerHolds implements MemoryHolder {
     }
 
     /** Holds a delivery before the client gets it. Returns false if the account has no memory for that. */
-    public synchronized boolean add(Account owner, HoldMark mark) {
+    public synchronized boolean add(Account owner, String sid, HoldMark mark) {
         if (closed != null && !WORKER_GONE.contains(closed)) {
             return true;
         }
@@ -62,7 +62,7 @@ public final class WorkerHolds implements MemoryHolder {
             drop();
             account = owner;
         }
-        long cost = HoldTable.cost(mark.ackSubject());
+        long cost = HoldTable.cost(sid, mark);
         boolean many = table != null && table.size() >= HELD_UNDER_PRESSURE;
         if ((many && share().isUnderPressure()) || !share().tryCharge(cost)) {
             return false;
@@ -72,7 +72,7 @@ public final class WorkerHolds implements MemoryHolder {
             share().add(this);
         }
         long now = System.nanoTime();
-        table.add(mark, now);
+        table.add(sid, mark, now);
         releaseUnused(charged + cost);
         schedule(now);
         return true;
@@ -91,8 +91,8 @@ public final class WorkerHolds implements MemoryHolder {
         }
     }
 
-    public synchronized boolean mayHold(String consumer) {
-        return table != null && table.mayHold(consumer);
+    public synchronized boolean holdsFor(String sid) {
+        return table != null && table.holdsFor(sid);
     }
 
     public synchronized void close(ClosedReason reason) {

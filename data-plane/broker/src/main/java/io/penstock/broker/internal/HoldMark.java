@@ -11,23 +11,43 @@ import java.util.HexFormat;
  * is still a valid block for a region of an older release. A publisher cannot store a valid mark, because the ack
  * subject contains the nanosecond at which the message is stored.
  *
+ * <p>Generation and group come first, in a section of the same form. A node of 0.4.0 removes both and reads the second.
+ *
  * @param waitNanos how long the leader waits for an ack of this delivery
  * @param boundNanos how long the worker may keep the message
+ * @param generation changes when the consumer is reset or created again; 0 if a leader may not know {@link HoldAck}
+ * @param group the {@link #groupOf hash} of the consumer's deliver group; 0 without one
  */
-public record HoldMark(String ackSubject, long waitNanos, long boundNanos) {
+public record HoldMark(String ackSubject, long waitNanos, long boundNanos, long generation, long group) {
     private static final String START = "NATS/1.0\r\nPenstock-Hold: ";
     private static final byte[] PREFIX = (START + "$JS.ACK.").getBytes(ISO_8859_1);
     private static final byte[] END = "\r\n\r\n".getBytes(ISO_8859_1);
     private static final int DIGITS = 16;
 
-    /** The nak that returns a held message. Its delay lets the leader learn that the worker has left. */
-    public static byte[] nak() {
-        return "-NAK 100ms".getBytes(ISO_8859_1);
+    /** @param queue in wire bytes; null or empty for none */
+    public static long groupOf(String queue) {
+        return queue == null || queue.isEmpty() ? 0 : (long) queue.hashCode() << 1 | 1;
+    }
+
+    /** The ack that keeps the message with its worker. */
+    public byte[] progress(long ageNanos) {
+        return generation == 0
+                ? "+WPI".getBytes(ISO_8859_1)
+                : new HoldAck.Progress(generation, ageNanos, boundNanos).body();
+    }
+
+    /** The ack that returns the message. */
+    public byte[] nak(boolean begun) {
+        return generation == 0 ? "-NAK 100ms".getBytes(ISO_8859_1) : new HoldAck.Return(generation, begun).body();
+    }
+
+    private String section(long first, long second) {
+        return START + ackSubject + " " + HexFormat.of().toHexDigits(first)
+                + HexFormat.of().toHexDigits(second);
     }
 
     public byte[] addTo(byte[] headers) {
-        HexFormat hex = HexFormat.of();
-        byte[] mark = (START + ackSubject + " " + hex.toHexDigits(waitNanos) + hex.toHexDigits(boundNanos))
+        byte[] mark = ((generation == 0 ? "" : section(generation, group)) + section(waitNanos, boundNanos))
                 .getBytes(ISO_8859_1);
         byte[] rest = headers.length == 0 ? END : headers;
         byte[] marked = Arrays.copyOf(mark, mark.length + rest.length);
@@ -42,6 +62,19 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos) {
 
     /** Returns the mark of a header block, or null if it has none for this reply subject. */
     public static HoldMark read(String reply, byte[] bytes, int offset, int length) {
+        Section first = readSection(reply, bytes, offset, length);
+        if (first == null) {
+            return null;
+        }
+        Section times = first.left == 0 ? null : readSection(reply, bytes, offset + size(reply), length - size(reply));
+        return times == null
+                ? new HoldMark(reply, first.left, first.right, 0, 0)
+                : new HoldMark(reply, times.left, times.right, first.left, first.right);
+    }
+
+    private record Section(long left, long right) {}
+
+    private static Section readSection(String reply, byte[] bytes, int offset, int length) {
         if (reply == null || length < size(reply) || !mayBeIn(bytes, offset, length)) {
             return null;
         }
@@ -51,8 +84,7 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos) {
             return null;
         }
         try {
-            return new HoldMark(
-                    reply,
+            return new Section(
                     HexFormat.fromHexDigitsToLong(text, times, times + DIGITS),
                     HexFormat.fromHexDigitsToLong(text, times + DIGITS, text.length()));
         } catch (IllegalArgumentException e) {
@@ -62,7 +94,7 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos) {
 
     /** Returns how many bytes at the end of a block with this mark are the message's own headers. */
     public int ownLength(byte[] bytes, int offset, int length) {
-        int size = size(ackSubject);
+        int size = size(ackSubject) * (generation == 0 ? 1 : 2);
         return Arrays.equals(bytes, offset + size, offset + length, END, 0, END.length) ? 0 : length - size;
     }
 

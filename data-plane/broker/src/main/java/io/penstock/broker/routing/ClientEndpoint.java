@@ -26,7 +26,7 @@ public interface ClientEndpoint extends Connection {
     void deliver(Lane from, Envelope message, SubscriptionTarget.Client subscription, Slice subject);
 
     /** Holds the message that is delivered next, if this kind of client can acknowledge it. */
-    default void hold(Lane from, RoutingAccount account, HoldMark mark) {}
+    default void hold(Lane from, RoutingAccount account, String sid, HoldMark mark) {}
 
     /** A subscription of this client has left its graph; from any thread. */
     void forget(SubscriptionEntry subscription);

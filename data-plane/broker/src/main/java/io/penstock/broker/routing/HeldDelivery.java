@@ -45,9 +45,16 @@ final class HeldDelivery {
         return mark;
     }
 
-    /** An importer or an observer of {@code >} is not a worker: its close must not return a running job. */
-    static boolean isWorker(SubscriptionEntry sub, SubscriptionTarget.Client target) {
-        return !sub.isShadow() && !target.management() && !Subjects.endsInFullWildcard(sub.pattern());
+    /** An importer, an observer or a subscriber outside the deliver group is no worker: its close must not return a job. */
+    boolean isWorker(SubscriptionEntry sub, SubscriptionTarget.Client target) {
+        return !sub.isShadow()
+                && !target.management()
+                && !observes(sub.pattern())
+                && (mark.group() == 0 || mark.group() == HoldMark.groupOf(sub.queue()));
+    }
+
+    private static boolean observes(String pattern) {
+        return Subjects.endsInFullWildcard(pattern) || pattern.startsWith("*") || pattern.startsWith("_INBOX.*");
     }
 
     /** Notes that a worker's connection is closing and did not take the message. */
@@ -57,10 +64,14 @@ final class HeldDelivery {
 
     /** Returns a message that reached nobody here, if its worker left while it came from another node. */
     void returnIfLost(Envelope message) {
-        if (message.isRemote() && (missedWorker || !message.account().hasInterest(message.route()))) {
+        // A copy that names no queue came here for an onlooker.
+        boolean forWorker = mark.group() == 0 || !message.queues().isEmpty();
+        if (message.isRemote()
+                && forWorker
+                && (missedWorker || !message.account().hasInterest(message.route()))) {
             message.account()
                     .internalClient(ConnectionKind.ACCOUNT)
-                    .publish(mark.ackSubject(), null, new byte[0], HoldMark.nak());
+                    .publish(mark.ackSubject(), null, new byte[0], mark.nak(false));
         }
     }
 }

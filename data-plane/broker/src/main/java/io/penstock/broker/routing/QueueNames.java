@@ -22,6 +22,10 @@ public final class QueueNames {
         names[count++].set(bytes, offset, length);
     }
 
+    boolean isEmpty() {
+        return count == 0;
+    }
+
     boolean contains(byte[] queue) {
         for (int i = 0; i < count; i++) {
             if (names[i].length() == queue.length && names[i].startsWith(queue)) {

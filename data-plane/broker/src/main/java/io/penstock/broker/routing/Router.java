@@ -275,7 +275,7 @@ public final class Router {
             countWithheld();
             return 0;
         }
-        boolean held = message.held() != null && HeldDelivery.isWorker(sub, target);
+        boolean held = message.held() != null && message.held().isWorker(sub, target);
         if (!receiver.takesMore(lane, message.publisherSocket())) {
             if (held) {
                 message.held().missedWorker();
@@ -287,7 +287,7 @@ public final class Router {
             return 0;
         }
         if (held) {
-            receiver.hold(lane, message.account(), message.held().mark());
+            receiver.hold(lane, message.account(), target.sid(), message.held().mark());
         }
         receiver.deliver(lane, message, target, shown);
         if (claim == Claim.LAST) {

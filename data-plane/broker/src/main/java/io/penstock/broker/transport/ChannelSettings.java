@@ -29,4 +29,14 @@ public final class ChannelSettings {
         channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) bytes);
         channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) bytes);
     }
+
+    /** Makes the kernel probe an idle socket every second, and break it if no probe is answered. NIO ignores this. */
+    static void probeWhenIdle(Channel channel, int idleSeconds, int probes) {
+        channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, idleSeconds);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, probes);
+        channel.config().setOption(IoUringChannelOption.TCP_KEEPIDLE, idleSeconds);
+        channel.config().setOption(IoUringChannelOption.TCP_KEEPINTVL, 1);
+        channel.config().setOption(IoUringChannelOption.TCP_KEEPCNT, probes);
+    }
 }

@@ -12,6 +12,8 @@ public final class KeepAlive {
     private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final long FIRST_AFTER = TimeUnit.SECONDS.toNanos(2);
     private static final long ROUND_TRIP_STALE = TimeUnit.HOURS.toNanos(1);
+    private static final int PROBE_AFTER_SECONDS = 2;
+    private static final int PROBE_ANSWER_SECONDS = 10;
 
     private final SocketConnection connection;
     private final long openedAt = System.nanoTime();
@@ -22,6 +24,9 @@ public final class KeepAlive {
     private long sentAt;
     private long measuredAt;
     private volatile long roundTrip;
+    private long heardAtProbe;
+    private int silentSeconds;
+    private boolean probesHost;
 
     /** @param interval nanoseconds between PINGs */
     KeepAlive(SocketConnection connection, long interval, int max) {
@@ -76,6 +81,28 @@ public final class KeepAlive {
         } else {
             // A busy loop polls its sockets once more first.
             checkSilenceIn(TimeUnit.MILLISECONDS.toNanos(1), true);
+        }
+    }
+
+    /** Closes a peer that stays silent after a PING. Call it every second; it counts calls, so a stall of this node is harmless. */
+    public void probePeer() {
+        // The PING or its PONG may be waiting on our side.
+        boolean delayed = connection.outbound.pending() > 0
+                || !connection.channel().config().isAutoRead();
+        silentSeconds = delayed || connection.lastHeard() != heardAtProbe ? 0 : silentSeconds + 1;
+        heardAtProbe = connection.lastHeard();
+        if (silentSeconds == PROBE_AFTER_SECONDS) {
+            connection.send(PING);
+        } else if (silentSeconds == PROBE_AFTER_SECONDS + PROBE_ANSWER_SECONDS) {
+            connection.stale();
+        }
+    }
+
+    /** Does the same from now on with TCP's probes, which the peer's kernel answers however busy its process is. */
+    public void probeHost() {
+        if (!probesHost && connection.channel().isActive()) {
+            probesHost = true;
+            ChannelSettings.probeWhenIdle(connection.channel(), PROBE_AFTER_SECONDS, PROBE_ANSWER_SECONDS);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.penstock.broker.hold;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.penstock.broker.hold.HoldTable.Ack;
 import io.penstock.broker.internal.HoldMark;
@@ -13,19 +14,37 @@ class HoldTableTest {
 
     @Test
     void reportsProgressUntilTheBoundWhichTheWorkerCanRestart() {
-        table.add(new HoldMark("a", 30 * SECOND, 15 * SECOND), 0);
-        table.add(new HoldMark("b", 600 * SECOND, 15 * SECOND), 0);
+        table.add("1", new HoldMark("a", 30 * SECOND, 15 * SECOND, 7, 0), 0);
+        table.add("1", new HoldMark("b", 600 * SECOND, 15 * SECOND, 7, 0), 0);
         assertThat(table.takeDue(10 * SECOND - 1, 9)).isEmpty();
-        assertThat(table.takeDue(10 * SECOND, 9)).containsExactly(new Ack("a", false));
+        assertThat(table.takeDue(10 * SECOND, 9))
+                .extracting(Ack::subject, Ack::returns)
+                .containsExactly(tuple("a", false));
         table.renew("b", 10 * SECOND);
-        assertThat(table.takeDue(15 * SECOND, 9)).containsExactly(new Ack("a", true));
-        assertThat(table.takeDue(25 * SECOND, 9)).containsExactly(new Ack("b", true));
+        assertThat(table.takeDue(15 * SECOND, 9))
+                .extracting(Ack::subject, Ack::returns)
+                .containsExactly(tuple("a", true));
+        assertThat(table.takeDue(25 * SECOND, 9))
+                .extracting(Ack::subject, Ack::returns)
+                .containsExactly(tuple("b", true));
         assertThat(table.bytes()).isZero();
     }
 
     @Test
     void aTinyWaitDoesNotMakeItSpin() {
-        table.add(new HoldMark("a", 1, SECOND), 0);
+        table.add("1", new HoldMark("a", 1, SECOND, 7, 0), 0);
         assertThat(table.nextDue(0)).isEqualTo(SECOND / 10);
+    }
+
+    @Test
+    void onlyTheOldestMessageOfEachSubscriptionCountsAsBegun() {
+        table.add("1", new HoldMark("c", SECOND, SECOND, 7, 0), 0);
+        table.add("1", new HoldMark("b", SECOND, SECOND, 7, 0), 0);
+        table.add("2", new HoldMark("a", SECOND, SECOND, 7, 0), 0);
+        table.renew("c", 1);
+        table.abandon();
+        assertThat(table.takeDue(1, 9))
+                .extracting(Ack::subject, Ack::begun)
+                .containsExactly(tuple("c", true), tuple("b", false), tuple("a", true));
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +52,8 @@ class LostPullsTest {
 
             hub.client(0, "a", PULL + "S.*");
             worker.until("409 Leadership Change");
-            assertThat(worker.until("\r\n\r\n")).contains("Nats-Pending-Messages: -1", "Nats-Pending-Bytes: -1");
+            assertThat(worker.until("\r\n\r\n"))
+                    .contains("Nats-Pending-Messages: 2000000000", "Nats-Pending-Bytes: 1000000000000000000");
         }
     }
 
@@ -68,6 +71,26 @@ class LostPullsTest {
             assertThat(worker.until(STATUS)).isEqualTo("HMSG in.2 0 34 34\r\n");
             worker.send("PING\r\n");
             assertThat(worker.until("PONG")).isEmpty();
+        }
+    }
+
+    @Test
+    void everySubscriptionOfAPoolIsToldUpToTheLimit() throws Exception {
+        try (TestingHub hub = new TestingHub(1, options -> options)) {
+            RawClient pool = hub.client(0, "a");
+            for (int worker = 0; worker <= 256; worker++) {
+                pool.send("SUB in." + worker + " " + worker + "\r\n");
+                pool.publish(PULL + "S.c in." + worker, "");
+            }
+            pool.exchange("");
+
+            hub.client(0, "a", PULL + "S.*");
+            Set<String> told = new HashSet<>();
+            while (told.size() < 256) {
+                told.add(pool.until(STATUS));
+            }
+            assertThat(told).noneMatch(line -> line.contains("in.0 "));
+            assertThat(pool.exchange("")).isEmpty();
         }
     }
 }

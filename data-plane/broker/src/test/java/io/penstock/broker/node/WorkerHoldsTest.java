@@ -31,7 +31,11 @@ class WorkerHoldsTest {
     }
 
     private static String marked(int sequence, String headers) {
-        return new String(new HoldMark(ack(sequence), HOUR, HOUR).addTo(headers.getBytes(ISO_8859_1)), ISO_8859_1);
+        return marked(new HoldMark(ack(sequence), HOUR, HOUR, 7, 0), headers);
+    }
+
+    private static String marked(HoldMark mark, String headers) {
+        return new String(mark.addTo(headers.getBytes(ISO_8859_1)), ISO_8859_1);
     }
 
     private static void deliver(Account account, int sequence, String headers) {
@@ -52,7 +56,7 @@ class WorkerHoldsTest {
             RawClient leader = regions.client(east, "a", "$JS.ACK.>");
             RawClient worker = regions.client(west, "a", "in");
             deliver(east.accounts().find("A"), 1, marked(1, ""));
-            deliver(east.accounts().find("A"), 2, marked(2, OWN));
+            deliver(east.accounts().find("A"), 2, marked(new HoldMark(ack(2), HOUR, HOUR, 0, 0), OWN));
             assertThat(worker.until("!\r\n")).isEqualTo("MSG job 0 " + ack(1) + " 1\r\n");
             assertThat(worker.until("!\r\n")).isEqualTo("HMSG job 0 " + ack(2) + " 18 19\r\n" + OWN);
             worker.publish(ack(1), "+ACK");
@@ -72,6 +76,7 @@ class WorkerHoldsTest {
             var _ = a.subscribe("in", null, message -> message.relay(b, "in", message.reply()));
             List<RawClient> receivers = List.of(
                     hub.client(0, "a", ">"),
+                    hub.client(0, "a", "*"),
                     hub.client(0, "reader", "in"),
                     hub.client(0, "b", "in"),
                     hub.leaf(0, "a", "edge", "E", "in"));
@@ -117,6 +122,7 @@ class WorkerHoldsTest {
                 deliver(a, sequence, marked(sequence, ""));
                 if (sequence % 10_000 == 0) {
                     worker.bytes(10_000 * ack(0).length());
+                    worker.send("PONG\r\n");
                 }
             }
             assertThat(charged(a)).isBetween(BUDGET / 3L, BUDGET / 2L + 1024);
@@ -141,6 +147,44 @@ class WorkerHoldsTest {
             publisher.exchange("");
             assertThat(hub.account(0, "A").unroutedMessages()).isEqualTo(2);
             assertThat(hub.account(0, "B").unroutedMessages()).isZero();
+        }
+    }
+
+    @Test
+    void onlyAMemberOfTheDeliverGroupHolds() throws Exception {
+        try (TestingHub hub = hub(1)) {
+            Account a = hub.account(0, "A");
+            RawClient client = hub.client(0, "a", "in");
+            for (String queue : List.of("onlookers", "workers")) {
+                client.exchange("SUB in " + queue + " " + queue + "\r\n");
+                long before = charged(a);
+                deliver(a, 1, marked(new HoldMark(ack(1), HOUR, HOUR, 7, HoldMark.groupOf("workers")), ""));
+                client.until("MSG job " + queue);
+                assertThat(charged(a) > before).isEqualTo(queue.equals("workers"));
+            }
+        }
+    }
+
+    @Test
+    void aSilentWorkerLosesItsMessageUnlessAJobMayBlockItsPongs() throws Exception {
+        try (TestingHub hub = hub(1);
+                RawClient python = RawClient.connect(
+                        hub.node(0).clientAddress().getPort(), "\"user\":\"a\",\"lang\":\"python3\"")) {
+            RawClient leader = hub.client(0, "a", "$JS.ACK.>");
+            RawClient answering = hub.client(0, "a", "in");
+            python.exchange("SUB in 0\r\n");
+            deliver(hub.account(0, "A"), 1, marked(1, ""));
+            answering.until("!\r\n");
+            RawClient silent = hub.client(0, "a", "in");
+            deliver(hub.account(0, "A"), 2, marked(2, ""));
+            answering.until("!\r\n");
+            for (int pings = 0; pings < 6; pings++) {
+                assertThat(answering.bytes(6)).asString(ISO_8859_1).isEqualTo("PING\r\n");
+                answering.send("PONG\r\n");
+            }
+            assertThat(silent.untilClosed()).contains("Stale Connection");
+            assertThat(leader.until("-HOLD")).startsWith("MSG " + ack(2));
+            assertThat(python.exchange("") + answering.exchange("")).doesNotContain("-ERR");
         }
     }
 }

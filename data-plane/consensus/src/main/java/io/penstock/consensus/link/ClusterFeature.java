@@ -59,7 +59,9 @@ public enum ClusterFeature {
     /** The records of failover mirrors, and the former names of promoted streams. */
     FAILOVER(10),
     /** Held messages, nak delays and the managed fields of consumers. */
-    WORKER_SETTINGS(10);
+    WORKER_SETTINGS(10),
+    /** The acks of held messages that name their consumer's generation. */
+    HOLD_ACKS(11);
 
     private final int version;
 

@@ -26,6 +26,8 @@ public record AckBody(Kind kind, String argument, long delayNanos) {
         TERM,
         /** Done, and send the next. */
         NEXT,
+        /** From the worker's node; the argument is the whole text. */
+        HOLD,
         /** Something else; ignored. */
         UNKNOWN
     }
@@ -53,6 +55,9 @@ public record AckBody(Kind kind, String argument, long delayNanos) {
         }
         if (text.startsWith("+TERM")) {
             return new AckBody(Kind.TERM, text.substring(5).strip(), 0);
+        }
+        if (text.startsWith("HOLD ", 1)) {
+            return new AckBody(Kind.HOLD, text, 0);
         }
         return new AckBody(Kind.UNKNOWN, "", 0);
     }

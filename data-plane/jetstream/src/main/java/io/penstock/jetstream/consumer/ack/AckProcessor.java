@@ -1,6 +1,8 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.broker.internal.HoldAck;
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.consumer.ack.Deferrals.State;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
@@ -8,7 +10,6 @@ import io.penstock.jetstream.state.consumer.DeadLetter;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
-import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.storage.StoredMessage;
 import java.util.function.Supplier;
@@ -29,6 +30,9 @@ public final class AckProcessor {
     /** The longest time that a new leader waits for the progress acks of held messages. */
     private static final long MAX_GRACE_NANOS = 10_000_000_000L;
 
+    /** A returned message waits so long, so that the leader learns that its worker has left. */
+    private static final long RETURN_DELAY_NANOS = 100_000_000L;
+
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final Runnable wake;
@@ -37,6 +41,8 @@ public final class AckProcessor {
     private final AckDeadlines deadlines;
     private final DeadlineUpdate update;
     private final CumulativeAcks cumulative;
+    private final Deferrals deferrals = new Deferrals();
+    private final LastDeliveries lastDeliveries;
 
     /** Null until something is counted. */
     private AckCounts counts;
@@ -46,9 +52,6 @@ public final class AckProcessor {
 
     /** Null until an ack may be meant for another domain. */
     private DeliveredTimes times;
-
-    /** Where a deadline was moved: rows of the sequence, its last delivery by the steady clock, and 1 after a nak. */
-    private LongTable deferred;
 
     /** From this sequence on, pending messages may have been purged; 0 when none may. */
     private long purgedFrom;
@@ -63,6 +66,7 @@ public final class AckProcessor {
         this.wake = wake;
         this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
+        this.lastDeliveries = new LastDeliveries(progress, deferrals);
         this.update = new DeadlineUpdate(progress);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
             counts().acked(messages);
@@ -88,7 +92,8 @@ public final class AckProcessor {
         cumulative.drop();
         update.reset();
         order = null;
-        deferred = null;
+        deferrals.clear();
+        lastDeliveries.clear();
         times = null;
     }
 
@@ -104,9 +109,10 @@ public final class AckProcessor {
 
     /** Follows an update of the consumer, as far as the allowance goes. A nak keeps its delay. */
     public void updateDeadlines(Allowance allowance) {
-        update.advance(allowance, context.loop().steady(), (entry, nanos) -> {
+        long now = context.loop().steady();
+        update.advance(allowance, now, (entry, nanos) -> {
             if (!isDelayed(entry)) {
-                defer(entry, nanos, false);
+                defer(entry, update.withinHold(nanos, now - heldSince(entry)), State.IN_FLIGHT);
             }
         });
     }
@@ -151,8 +157,9 @@ public final class AckProcessor {
             ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack.deliveries(), now);
         } else if (entry != null) {
             switch (body.kind()) {
-                case NAK -> nak(entry, ack, body.delayNanos());
-                case PROGRESS -> inProgress(entry, ack);
+                case NAK -> nak(entry, ack, body.delayNanos(), State.NAKED);
+                case PROGRESS -> inProgress(entry, ack, update.waitOf(entry), now);
+                case HOLD -> held(entry, ack, HoldAck.parse(body.argument()), now);
                 case TERM -> term(entry, body.argument());
                 case ACK, NEXT, UNKNOWN -> {}
             }
@@ -242,9 +249,7 @@ public final class AckProcessor {
         if (sequence > 0) {
             cumulative.ack(sequence);
         }
-        while (deferred != null && deferred.get(deferred.first(), 0) <= sequence) {
-            forgetDeferred(deferred.get(deferred.first(), 0));
-        }
+        deferrals.removeUpTo(sequence);
     }
 
     /** Runs an action when the leader's copy has all acknowledgements so far. */
@@ -252,7 +257,22 @@ public final class AckProcessor {
         cumulative.afterAll(action);
     }
 
-    private void nak(PendingSet.Entry entry, AckSubject ack, long askedNanos) {
+    private void held(PendingSet.Entry entry, AckSubject ack, HoldAck said, long now) {
+        long hold = progress.features().holdNanos();
+        if (said == null || hold == 0 || !progress.isCurrent(said.generation()) || isDelayed(entry)) {
+            return;
+        }
+        switch (said) {
+            case HoldAck.Return(var _, boolean begun) ->
+                nak(entry, ack, RETURN_DELAY_NANOS, begun ? State.RETURNED : State.NOT_BEGUN);
+            case HoldAck.Progress(var _, long age, long bound) -> {
+                long wait = update.waitOf(entry);
+                inProgress(entry, ack, hold < bound ? Math.clamp(hold - age, 0, wait) : wait, now - age);
+            }
+        }
+    }
+
+    private void nak(PendingSet.Entry entry, AckSubject ack, long askedNanos, State state) {
         long sequence = entry.streamSequence();
         if ((progress.features().keyToken() > 0 || progress.features().holds())
                 && ack.deliveries() < entry.deliveries()) {
@@ -262,14 +282,17 @@ public final class AckProcessor {
         counts().naked();
         advisories()
                 .naked(context.streamName(), name(), ack.consumerSequence(), ack.streamSequence(), ack.deliveries());
-        boolean last = progress.live().exhausts(entry.deliveries());
+        if (progress.features().holds()) {
+            note(entry, state);
+        }
+        boolean last = lastDeliveries.isExhausted(entry);
         long delayNanos =
                 askedNanos > 0 || last ? askedNanos : progress.features().nakDelayNanos(entry.deliveries());
         if (progress.features().hasDeadLetters() && last) {
             giveUp(entry);
         } else if (delayNanos > 0) {
             pending().queue(sequence, false);
-            defer(entry, delayNanos, true);
+            defer(entry, delayNanos, state);
         } else {
             redeliveries.add(pending(), sequence);
             progress.due(sequence);
@@ -285,40 +308,35 @@ public final class AckProcessor {
         wake.run();
     }
 
-    private void inProgress(PendingSet.Entry entry, AckSubject ack) {
+    private void inProgress(PendingSet.Entry entry, AckSubject ack, long nanos, long heldSince) {
         boolean stale = progress.features().holds() && (ack.deliveries() < entry.deliveries() || isDelayed(entry));
         if (!entry.queued() && !stale) {
-            defer(entry, update.waitOf(entry), false);
+            deferrals.put(entry.streamSequence(), deliveredAt(entry), heldSince, State.IN_FLIGHT);
+            deadlines.watch(progress.defer(entry.streamSequence(), nanos));
         }
     }
 
-    private void defer(PendingSet.Entry entry, long nanos, boolean naked) {
-        long deliveredAt = deliveredAt(entry);
-        if (deferred == null) {
-            deferred = LongTable.ofWidth(3);
-        }
-        int at = deferred.add(entry.streamSequence());
-        deferred.set(at, 1, deliveredAt);
-        deferred.set(at, 2, naked ? 1 : 0);
+    private void note(PendingSet.Entry entry, State state) {
+        deferrals.put(entry.streamSequence(), deliveredAt(entry), heldSince(entry), state);
+    }
+
+    private void defer(PendingSet.Entry entry, long nanos, State state) {
+        note(entry, state);
         deadlines.watch(progress.defer(entry.streamSequence(), nanos));
     }
 
     /** When a message was last delivered, by the steady clock. An earlier leader's in-progress acks count as deliveries. */
     public long deliveredAt(PendingSet.Entry entry) {
-        int at = deferred == null ? LongTable.NONE : deferred.find(entry.streamSequence());
-        return at == LongTable.NONE ? entry.deadline() - update.waitOf(entry) : deferred.get(at, 1);
+        return deferrals.deliveredAt(entry.streamSequence(), entry.deadline() - update.waitOf(entry));
+    }
+
+    private long heldSince(PendingSet.Entry entry) {
+        return deferrals.heldSince(entry.streamSequence(), deliveredAt(entry));
     }
 
     /** Whether a message waits for the delay of a nak that this leader got. */
     public boolean isDelayed(PendingSet.Entry entry) {
-        int at = deferred == null ? LongTable.NONE : deferred.find(entry.streamSequence());
-        return at != LongTable.NONE && deferred.get(at, 2) == 1;
-    }
-
-    private void forgetDeferred(long sequence) {
-        if (deferred != null && deferred.removeKey(sequence) && deferred.isEmpty()) {
-            deferred = null;
-        }
+        return deferrals.state(entry.streamSequence()) != State.IN_FLIGHT;
     }
 
     private void term(PendingSet.Entry entry, String reason) {
@@ -348,7 +366,8 @@ public final class AckProcessor {
         if (times != null) {
             times.remove(sequence);
         }
-        forgetDeferred(sequence);
+        deferrals.remove(sequence);
+        lastDeliveries.forget(sequence);
         redeliveries.forget(sequence);
         if (order != null) {
             order.finished(sequence);
@@ -365,8 +384,8 @@ public final class AckProcessor {
         PendingSet.Entry entry = pending().get(sequence);
         long grace = graceNanos(entry);
         if (grace > 0) {
-            defer(entry, grace, false);
-        } else if (progress.live().exhausts(entry.deliveries())) {
+            defer(entry, grace, State.IN_FLIGHT);
+        } else if (lastDeliveries.isExhausted(entry)) {
             giveUp(entry);
         } else {
             redeliveries.add(pending(), sequence);
@@ -405,16 +424,26 @@ public final class AckProcessor {
     public PendingSet.Entry nextRedelivery(Allowance allowance) {
         KeyOrder keys = order();
         while (true) {
+            long resumed = lastDeliveries.takeNext();
+            if (resumed != 0) {
+                redeliveries.append(resumed);
+            }
             PendingSet.Entry entry = redeliveries.peek(pending(), allowance);
+            if (entry == null && resumed != 0) {
+                wake.run();
+            }
             if (entry == null || (keys != null && !keys.catchUp(allowance))) {
                 return null;
             }
-            boolean exhausted = progress.live().exhausts(entry.deliveries());
+            boolean exhausted = lastDeliveries.isExhausted(entry);
             if (!exhausted && progress.exists(entry.streamSequence())) {
-                if (keys == null || keys.mayRedeliver(entry.streamSequence())) {
+                if (keys != null && !keys.mayRedeliver(entry.streamSequence())) {
+                    redeliveries.park(entry);
+                } else if (lastDeliveries.postpone(entry)) {
+                    redeliveries.removeFirst();
+                } else {
                     return entry;
                 }
-                redeliveries.park(entry);
                 allowance.spend(1);
                 continue;
             }
@@ -454,7 +483,8 @@ public final class AckProcessor {
             return;
         }
         counts().redelivered();
-        forgetDeferred(entry.streamSequence());
+        lastDeliveries.redelivering(entry);
+        deferrals.remove(entry.streamSequence());
         redeliveries.remove(pending(), entry);
         deadlines.watch(progress.redeliver(entry, now));
     }
@@ -520,7 +550,8 @@ public final class AckProcessor {
         return redeliveries.memoryBytes()
                 + (times == null ? 0 : times.memoryBytes())
                 + (order == null ? 0 : order.memoryBytes())
-                + (deferred == null ? 0 : deferred.memoryBytes());
+                + deferrals.memoryBytes()
+                + lastDeliveries.memoryBytes();
     }
 
     private AckCounts counts() {

@@ -8,8 +8,8 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Applies a consumer's new {@code ack_wait}, {@code backoff} or deliver subject to the messages in flight, a slice in each
- * turn. The consumer delivers nothing meanwhile. Owned by the loop.
+ * Applies a consumer's new {@code ack_wait}, {@code backoff}, deliver subject or lower hold to the messages in flight, a
+ * slice in each turn. The consumer delivers nothing meanwhile. Owned by the loop.
  */
 final class DeadlineUpdate {
     private final ProgressWriter progress;
@@ -17,8 +17,12 @@ final class DeadlineUpdate {
     private ConsumerConfig before;
     /** The configuration that the deadlines below it follow. */
     private ConsumerConfig after;
+    /** The hold of {@link #after}. */
+    private long hold;
     /** 0 between passes. */
     private long cursor;
+    /** The new hold if this pass lowers it; otherwise 0. */
+    private long lowerHold;
 
     DeadlineUpdate(ProgressWriter progress) {
         this.progress = progress;
@@ -29,6 +33,7 @@ final class DeadlineUpdate {
     void reset() {
         after = progress.live().config();
         before = after;
+        hold = progress.live().features().holdNanos();
         cursor = 0;
     }
 
@@ -36,6 +41,11 @@ final class DeadlineUpdate {
     long waitOf(PendingSet.Entry entry) {
         boolean updated = cursor == 0 || entry.streamSequence() < cursor;
         return ConsumerRules.ackWait(updated ? after : before, entry.deliveries());
+    }
+
+    /** Shortens the time that a message has left, if this pass lowers the hold. */
+    long withinHold(long leftNanos, long heldNanos) {
+        return lowerHold == 0 ? leftNanos : Math.clamp(lowerHold - heldNanos, 0, leftNanos);
     }
 
     /** @param move gets a message in flight, and the nanoseconds from now to its new deadline */
@@ -56,7 +66,11 @@ final class DeadlineUpdate {
     private boolean begin() {
         before = after;
         after = progress.live().config();
-        boolean changed = before.ackWait() != after.ackWait()
+        long holdBefore = hold;
+        hold = progress.live().features().holdNanos();
+        lowerHold = hold < holdBefore ? hold : 0;
+        boolean changed = lowerHold > 0
+                || before.ackWait() != after.ackWait()
                 || !before.backoff().equals(after.backoff())
                 || !before.deliverSubject().equals(after.deliverSubject());
         cursor = changed && ConsumerRules.takesAcks(after) ? 1 : 0;

@@ -25,7 +25,8 @@ final class RedeliveryQueue {
         }
     }
 
-    private void append(long sequence) {
+    /** Adds a message that counts as queued already. */
+    void append(long sequence) {
         if (queue == null) {
             queue = LongTable.ofWidth(2);
         }
@@ -90,7 +91,8 @@ final class RedeliveryQueue {
         removeFirst();
     }
 
-    private void removeFirst() {
+    /** Takes out the entry that {@link #peek} answered, which still counts as queued. */
+    void removeFirst() {
         queue.remove(queue.first());
         if (queue.isEmpty()) {
             queue = null;

@@ -145,6 +145,18 @@ public final class ProgressWriter {
         return any && !context.group().supports(ClusterFeature.CONSUMER_FEATURES) ? ConsumerFeatures.NONE : features;
     }
 
+    /** A number that changes when the consumer is reset or created again; 0 while an earlier release may lead. */
+    public long generation() {
+        return context.group().supports(ClusterFeature.HOLD_ACKS) ? live.created() + live.epoch() : 0;
+    }
+
+    /** Whether deliveries of this generation still count. A failover copy also has those of its origin. */
+    public boolean isCurrent(long generation) {
+        long epoch = generation - live.created();
+        boolean copied = live.origin() != null && !live.origin().identity().isEmpty();
+        return epoch == live.epoch() || (copied && (epoch < 0 || epoch > live.epoch()));
+    }
+
     /** Notes another delivery; answers its deadline. */
     public long redeliver(PendingSet.Entry entry, long steady) {
         long deadline = steady + live.ackWait(entry.deliveries() + 1);

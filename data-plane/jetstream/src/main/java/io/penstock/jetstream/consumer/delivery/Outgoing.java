@@ -63,8 +63,8 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
     }
 
     /** The same message with a mark that asks the worker's node to hold it. */
-    Outgoing marked(long waitNanos, long boundNanos) {
-        return new Outgoing(subject, reply, new HoldMark(reply, waitNanos, boundNanos).addTo(headers), payload);
+    Outgoing marked(HoldMark mark) {
+        return new Outgoing(subject, reply, mark.addTo(headers), payload);
     }
 
     /** Hands it to the subscribers of {@code route}. */

@@ -6,6 +6,8 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.util.ArrayDeque;
 
 /**
@@ -19,7 +21,8 @@ final class Outlet {
 
     private static final int ITEM_BYTES = 160;
 
-    private record Item(String route, Outgoing message, boolean held) {}
+    /** @param mark null unless the message is to be held */
+    private record Item(String route, Outgoing message, HoldMark mark) {}
 
     private final AccountContext account;
     private final ProgressWriter progress;
@@ -39,16 +42,26 @@ final class Outlet {
     /** If the message is received, the caller notes the delivery within this turn. */
     Outcome deliver(String route, Outgoing plain, int deliveries) {
         ConsumerFeatures features = progress.features();
-        Outgoing message =
-                features.holds() ? plain.marked(progress.live().ackWait(deliveries), features.holdNanos()) : plain;
+        HoldMark mark = features.holds() ? mark(plain, deliveries) : null;
+        Outgoing message = mark == null ? plain : plain.marked(mark);
         if (waitingBytes == 0 && features.keyToken() == 0) {
             return message.deliver(account, route);
         }
         if (!account.hasInterest(route)) {
             return Outcome.NO_RECEIVER;
         }
-        queue(new Item(route, message, features.holds()));
+        queue(new Item(route, message, mark));
         return Outcome.RECEIVED;
+    }
+
+    private HoldMark mark(Outgoing message, int deliveries) {
+        ConsumerConfig config = progress.live().config();
+        return new HoldMark(
+                message.reply(),
+                progress.live().ackWait(deliveries),
+                progress.features().holdNanos(),
+                progress.generation(),
+                config.deliverSubject().isEmpty() ? 0 : HoldMark.groupOf(Subjects.fromUtf8(config.deliverGroup())));
     }
 
     /** Sends a message that has only a status and header lines. */
@@ -56,7 +69,7 @@ final class Outlet {
         if (waitingBytes == 0) {
             account.send(route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE), false));
+            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE), null));
         }
     }
 
@@ -82,9 +95,9 @@ final class Outlet {
     private void send(Item item) {
         waitingBytes -= bytes(item);
         Outcome outcome = item.message.deliver(account, item.route);
-        if (outcome == Outcome.NO_RECEIVER && item.held) {
+        if (outcome == Outcome.NO_RECEIVER && item.mark != null) {
             // The worker left while the message waited for the log.
-            account.send(item.message.reply(), null, Headers.NONE, HoldMark.nak());
+            account.send(item.message.reply(), null, Headers.NONE, item.mark.nak(false));
         }
     }
 

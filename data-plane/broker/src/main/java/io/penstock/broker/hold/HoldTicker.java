@@ -4,22 +4,19 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Sends a Java client idle heartbeats while it holds messages. A completed pull gets none from the leader, and that
- * client then discards its prefetched messages, which would stay held until their bound. Any thread may start it.
- */
-public final class HoldHeartbeats {
+/** Runs a task every second while a connection holds messages. Any thread may start it. */
+public final class HoldTicker {
     private static final long INTERVAL_SECONDS = 1;
 
     private final ScheduledExecutorService loop;
     private final WorkerHolds holds;
-    private final Runnable send;
+    private final Runnable task;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    public HoldHeartbeats(ScheduledExecutorService loop, WorkerHolds holds, Runnable send) {
+    public HoldTicker(ScheduledExecutorService loop, WorkerHolds holds, Runnable task) {
         this.loop = loop;
         this.holds = holds;
-        this.send = send;
+        this.task = task;
     }
 
     public void start() {
@@ -31,7 +28,7 @@ public final class HoldHeartbeats {
     private void tick() {
         scheduled.set(false);
         if (holds.held() > 0) {
-            send.run();
+            task.run();
             start();
         }
     }

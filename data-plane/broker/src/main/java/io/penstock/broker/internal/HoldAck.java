@@ -1,0 +1,48 @@
+package io.penstock.broker.internal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+/** What a worker's node tells the consumer's leader about a held message, as the body of an ack. */
+public sealed interface HoldAck {
+    /** That of the delivery's {@link HoldMark}. The ack subject alone can repeat after a reset. */
+    long generation();
+
+    /**
+     * The worker still has the message.
+     *
+     * @param ageNanos the time since the delivery, or since the worker's own last progress ack
+     * @param boundNanos the age at which the node will return the message
+     */
+    record Progress(long generation, long ageNanos, long boundNanos) implements HoldAck {
+        byte[] body() {
+            return ("+HOLD " + generation + " " + ageNanos + " " + boundNanos).getBytes(ISO_8859_1);
+        }
+    }
+
+    /**
+     * The worker is gone, or its time is up.
+     *
+     * @param begun false if the message never reached the worker, or was behind another unanswered one
+     */
+    record Return(long generation, boolean begun) implements HoldAck {
+        byte[] body() {
+            return ("-HOLD " + generation + " " + begun).getBytes(ISO_8859_1);
+        }
+    }
+
+    /** Returns null for any other text. */
+    static HoldAck parse(String text) {
+        String[] words = text.split(" ", 5);
+        try {
+            if (words.length == 4 && words[0].equals("+HOLD")) {
+                return new Progress(
+                        Long.parseLong(words[1]), Math.max(0, Long.parseLong(words[2])), Long.parseLong(words[3]));
+            }
+            return words.length == 3 && words[0].equals("-HOLD")
+                    ? new Return(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]))
+                    : null;
+        } catch (NumberFormatException e) {
+            return null;
+        }
+    }
+}
