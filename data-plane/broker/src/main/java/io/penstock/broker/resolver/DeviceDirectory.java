@@ -37,6 +37,9 @@ public final class DeviceDirectory {
     private final List<Consumer<UserClaims>> listeners = new CopyOnWriteArrayList<>();
     private volatile Instant lastChange = Instant.EPOCH;
 
+    /** The unix second, by the signer's clock, of the newest record. */
+    private volatile long lastSigned;
+
     DeviceDirectory(AccountResolver resolver, Supplier<TrustChain> trust, InstantSource clock) {
         this.resolver = resolver;
         this.trust = trust;
@@ -100,7 +103,9 @@ public final class DeviceDirectory {
     /** Adds a record to a digest without reading it. Returns false if the key is not that of a record. */
     public boolean addTo(ClaimsDigest digest, String key) {
         Entry entry = byKey.get(key);
-        if (entry != null) {
+        // The signer's digest lacks the expired records that are still kept here.
+        if (entry != null
+                && entry.expiresAt >= DeviceRecord.keptFrom(clock.instant().getEpochSecond())) {
             digest.addHash(key, HexFormat.of().parseHex(entry.jwtHash));
         }
         return entry != null;
@@ -158,11 +163,14 @@ public final class DeviceDirectory {
         }
     }
 
+    /** Without its record a device gets its first topics back, so the signer's clock must agree that it has expired. */
     private long keptFrom() {
-        return DeviceRecord.keptFrom(clock.instant().getEpochSecond());
+        return DeviceRecord.keptFrom(Math.min(clock.instant().getEpochSecond(), lastSigned));
     }
 
     private void index(String key, String jwt, DeviceRecord record) {
+        long newest = Math.max(lastSigned, JwtStamps.issuedAt(jwt));
+        lastSigned = newest;
         UserClaims user = record.user();
         put(new Entry(
                 key,

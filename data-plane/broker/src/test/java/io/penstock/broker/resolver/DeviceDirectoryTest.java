@@ -81,6 +81,20 @@ class DeviceDirectoryTest {
     }
 
     @Test
+    void aClockThatJumpsAheadGivesNoDeviceItsOldTopicsBack() throws Exception {
+        DeviceDirectory devices = start();
+        devices.update(key, record(NEW, START.getEpochSecond()));
+        now = START.plus(Duration.ofDays(365));
+        devices.removeExpired();
+        ClaimsDigest digest = new ClaimsDigest();
+        assertThat(devices.addTo(digest, key)).isTrue();
+        assertThat(digest.agreesWith(new ClaimsDigest())).isTrue();
+
+        now = START;
+        assertThat(devices.current(user(account, OLD)).tags()).containsExactly(NEW);
+    }
+
+    @Test
     void anExpiredRecordIsDeletedAndNotTakenAgain() throws Exception {
         DeviceDirectory devices = start();
         devices.update(key, record(NEW, 1));
@@ -89,6 +103,9 @@ class DeviceDirectoryTest {
         assertThat(file()).exists();
 
         now = START.plus(Duration.ofDays(2));
+        UserClaims other = user(TestingOperator.pair(KeyType.ACCOUNT).publicKey());
+        devices.update(
+                DeviceRecord.key(other), operator.sign(new DeviceRecord(other, "").toClaims(), now.getEpochSecond()));
         devices.removeExpired();
         devices.update(key, record(NEW, 2));
         assertThat(folder).isEmptyDirectory();
