@@ -285,6 +285,11 @@ final class ClusterPart implements ClusterJoin {
         return await(node.ask(question), otherwise);
     }
 
+    /** The cluster version, which any thread may read. */
+    int version() {
+        return node.reports().clusterVersion();
+    }
+
     /** What this node carries now. */
     ClusterReports.Hosted hosted() {
         return await(node.hosted(), ClusterReports.Hosted.NONE);

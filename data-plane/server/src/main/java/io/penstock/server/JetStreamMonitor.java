@@ -25,6 +25,7 @@ import io.penstock.storage.archive.ObjectArchive;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /** What the monitoring pages show of this node's JetStream. Any thread. */
@@ -52,6 +53,11 @@ final class JetStreamMonitor implements JetStreamSource {
 
     void reload(JetStreamSettings next) {
         settings = next;
+    }
+
+    @Override
+    public OptionalInt clusterVersion() {
+        return cluster == null ? OptionalInt.empty() : OptionalInt.of(cluster.version());
     }
 
     @Override

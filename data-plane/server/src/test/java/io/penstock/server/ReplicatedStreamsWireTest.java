@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
 import io.nats.client.ObjectStoreOptions;
+import io.penstock.consensus.link.VersionRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -436,6 +437,8 @@ class ReplicatedStreamsWireTest {
 
     @Test
     void showsTheClusterToTheSystemAccount() {
+        String version = "\"cluster_version\":" + VersionRange.SUPPORTED.highest();
+        awaitSystem(List.of(version), "request", "$SYS.REQ.SERVER.PING.IDZ", "{}", "--raw");
         awaitSystem(List.of("n0", "n1", "n2", "RAFT Meta Group Information", "C1"), "server", "report", "jetstream");
         TestingNodes.Output stepDown = nodes.system(1, "server", "cluster", "step-down", "--force");
         assertThat(stepDown.code()).as(stepDown.text()).isZero();

@@ -14,6 +14,9 @@ import java.util.Set;
 
 /** Reads what nodes answer on the claims subjects. */
 final class NodeReplies {
+    /** The cluster version of 0.4.0, the first release that confines tenant-signed users. */
+    private static final int CONFINING_VERSION = 10;
+
     private final ObjectMapper json;
 
     NodeReplies(ObjectMapper json) {
@@ -39,9 +42,23 @@ final class NodeReplies {
         return id.isTextual() ? id.asText() : null;
     }
 
-    /** Whether an identity reply says that the node confines the users of tenant-held keys. */
-    boolean supportsTenantKeys(byte[] body) {
-        return parse(body).path("confines_tenants").asBoolean();
+    /**
+     * Whether identity replies show that all nodes confine the users of tenant-held keys; empty if that is unknown. The
+     * cluster version speaks for members that are down. It is 0 until a leader has recorded one.
+     */
+    Optional<Boolean> supportTenantKeys(List<byte[]> bodies, int expected) {
+        List<JsonNode> nodes = bodies.stream().map(this::parse).toList();
+        int version = nodes.stream()
+                .filter(node -> node.has("cluster_version"))
+                .mapToInt(node -> node.get("cluster_version").asInt())
+                .max()
+                .orElse(CONFINING_VERSION);
+        if ((version > 0 && version < CONFINING_VERSION)
+                || !nodes.stream()
+                        .allMatch(node -> node.path("confines_tenants").asBoolean())) {
+            return Optional.of(false);
+        }
+        return version == 0 || nodes.size() < expected ? Optional.empty() : Optional.of(true);
     }
 
     /** The figures in a {@code STATSZ} reply. A node without JetStream has zeros. */

@@ -186,8 +186,7 @@ public final class SystemConnection implements NodeClaims {
                 _ -> true,
                 expected,
                 config.sync().pushTimeout());
-        boolean all = answers.stream().allMatch(replies::supportsTenantKeys);
-        return all && answers.size() < expected ? Optional.empty() : Optional.of(all);
+        return replies.supportTenantKeys(answers, expected);
     }
 
     /** The figures of the nodes that answer, sorted by name. */

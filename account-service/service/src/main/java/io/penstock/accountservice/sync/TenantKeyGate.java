@@ -32,7 +32,7 @@ public class TenantKeyGate {
                         409,
                         "nodes_outdated",
                         "tenant-held keys and auth callout need release 0.4.0 on every node of region "
-                                + region.region());
+                                + region.region() + ", including those that are down");
             }
         }
     }

@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -52,6 +53,7 @@ public final class SystemServices {
     private final AccountReports reports;
     private final Map<String, SystemEndpoint> endpoints = new ConcurrentHashMap<>();
     private volatile Reload reload;
+    private volatile Supplier<OptionalInt> clusterVersion = OptionalInt::empty;
 
     /** Reads the configuration anew. */
     @FunctionalInterface
@@ -89,6 +91,11 @@ public final class SystemServices {
     /** Adds to {@code STATSZ} what JetStream says of itself; null leaves it out. */
     public void jetStreamStats(Supplier<? extends JsonNode> figures) {
         stats.jetStream(figures);
+    }
+
+    /** Adds the cluster version to {@code IDZ}. The supplier must not block. */
+    public void clusterVersion(Supplier<OptionalInt> version) {
+        clusterVersion = version;
     }
 
     /** Sets what {@code $SYS.REQ.SERVER.ID.RELOAD} does. */
@@ -224,11 +231,13 @@ public final class SystemServices {
     }
 
     private ObjectNode id() {
-        return Json.object()
+        ObjectNode id = Json.object()
                 .put("name", broker.identity().name())
                 .put("host", broker.options().host())
                 .put("id", broker.identity().id())
                 .put("confines_tenants", true);
+        clusterVersion.get().ifPresent(version -> id.put("cluster_version", version));
+        return id;
     }
 
     private void accountQuestion(Question question) throws SystemRequestException {

@@ -10,6 +10,7 @@ import io.penstock.jetstream.loop.clock.NodeClock;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.storage.archive.ObjectArchive;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** JetStream as monitoring sees it. Methods may be called from any thread and may take a moment. */
 public interface JetStreamSource {
@@ -24,6 +25,9 @@ public interface JetStreamSource {
 
     /** Whether this node leads the cluster's metadata; true on a node alone. */
     boolean leadsMetadata();
+
+    /** The version that all members have reached; empty on a node alone. Does not block. */
+    OptionalInt clusterVersion();
 
     /** The balancer's plan; null unless this node leads a cluster's metadata. */
     BalancerStatus balancer();

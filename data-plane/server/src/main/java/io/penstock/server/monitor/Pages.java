@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** All monitoring pages by name; the same over HTTP and over the system account. */
 public final class Pages {
@@ -69,6 +70,10 @@ public final class Pages {
         }
         services.register("HEALTHZ", this::answerHealth);
         services.jetStreamStats(this::jetStream);
+        services.clusterVersion(() -> {
+            JetStreamSource jetStream = source.jetStream();
+            return jetStream == null ? OptionalInt.empty() : jetStream.clusterVersion();
+        });
     }
 
     private ObjectNode jetStream() {
