@@ -79,6 +79,11 @@ public interface Connection {
     /** Runs a task on the connection's event loop, after the changes that this thread has asked for. */
     void onLoop(Runnable task);
 
+    /** Stops its input and output at once, without work for its event loop. The caller must close it later. */
+    void silence();
+
+    boolean isSilenced();
+
     /** Closes without a word. */
     void close(ClosedReason reason);
 

@@ -99,7 +99,7 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     @Override
     public final void channelRead(ChannelHandlerContext context, Object message) {
         try {
-            if (message instanceof ByteBuf bytes && !connection.isClosing()) {
+            if (message instanceof ByteBuf bytes && !connection.isClosing() && !connection.isSilenced()) {
                 lane.beginBurst(connection);
                 connection.heard(lane.now());
                 while (bytes.isReadable() && !connection.isClosing()) {
@@ -251,6 +251,9 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void parseBacklog() {
+        if (connection.isSilenced()) {
+            discard();
+        }
         connection.heard(lane.now());
         while (!deferred.isEmpty() && !isStopped()) {
             parseDeferred();

@@ -40,6 +40,9 @@ public abstract class SocketConnection {
     /** Whether output is dropped, because the connection is being cut off or its socket is gone. */
     private volatile boolean refusing;
 
+    /** Whether input is dropped too, because the user has lost its rights. */
+    private volatile boolean silenced;
+
     private final InputMemory inputMemory;
     private InputHandler input;
     private final Instant started = Instant.now();
@@ -277,6 +280,16 @@ public abstract class SocketConnection {
             refusing = true;
             lane.loop.execute(() -> closeWithReason(reason));
         }
+    }
+
+    /** Drops all further input and output, except for the last word; from any thread. */
+    public final void silence() {
+        silenced = true;
+        refusing = true;
+    }
+
+    public final boolean isSilenced() {
+        return silenced;
     }
 
     /** The node needs the memory of its output; from any thread. */
