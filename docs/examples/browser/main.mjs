@@ -27,7 +27,7 @@ async function main() {
     authenticator: [jwtAuthenticator(settings.sentinel), tokenAuthenticator(() => user.access_token)],
     inboxPrefix: `_INBOX.${id}`,
     maxReconnectAttempts: -1,
-    // Logins are also refused while the callout service restarts.
+    // Logins are refused until an expired token is renewed.
     ignoreAuthErrorAbort: true,
   });
   connection.subscribe(`users.${id}.>`, {

@@ -63,7 +63,7 @@ test('an own key and an auth callout are set up and removed in the console', asy
     await expect(page.getByText('in effect')).toBeVisible();
     await expect(page.getByText('not connected: logins fail')).toBeVisible();
     const [sentinel] = await Promise.all([page.waitForEvent('download'), press('Download sentinel.creds')]);
-    await expect(logIn(await sentinel.path())).rejects.toThrow(/Authorization Violation/);
+    await expect(logIn(await sentinel.path())).rejects.toThrow(/Auth Callout Unavailable/i);
     await expect(page.getByRole('cell', { name: /Login refused.*callout/i })).toBeVisible();
     const { name } = await admin.call<{ name: string }>('GET', `/accounts/${admin.account}`);
     await press('Turn off');

@@ -220,7 +220,7 @@ test.describe('on a managed account', () => {
     await service.stop();
     const connections = `/accounts/${callout.accountId}/connections`;
     await expect.poll(() => shop.call('GET', connections)).toMatchObject({ data: [] });
-    await expect(connected(byToken('bob'))).rejects.toThrow(REFUSED);
+    await expect(connected(byToken('bob'))).rejects.toThrow(/Auth Callout Unavailable/i);
     await expectEcho(alice, 'alice');
     const page = await shop.goto('/connections');
     await page.getByRole('tab', { name: 'Disconnects and refusals' }).click();

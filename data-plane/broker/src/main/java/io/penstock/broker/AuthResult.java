@@ -1,6 +1,7 @@
 package io.penstock.broker;
 
 import io.penstock.broker.permission.Permissions;
+import java.util.List;
 
 /** The outcome of authentication. */
 public sealed interface AuthResult {
@@ -15,12 +16,12 @@ public sealed interface AuthResult {
      * @param error text inside the quotes of {@code -ERR}
      * @param detail for the server's log and for {@code callout}; never sent to the client
      * @param callout the account of the auth callout that is told of the refusal, or null
-     * @param known the user, if its account is told of the refusal; else null
+     * @param known the user in each account that is told of the refusal
      */
-    record Rejected(String error, ClosedReason reason, String detail, Account callout, KnownUser known)
+    record Rejected(String error, ClosedReason reason, String detail, Account callout, List<KnownUser> known)
             implements AuthResult {
         public Rejected(String error, ClosedReason reason, String detail, Account callout) {
-            this(error, reason, detail, callout, null);
+            this(error, reason, detail, callout, List.of());
         }
 
         public Rejected(String error, ClosedReason reason, String detail) {
@@ -32,9 +33,9 @@ public sealed interface AuthResult {
             return new Rejected(error, reason, detail, account, known);
         }
 
-        /** The same refusal, which the user's account may see with its detail. */
-        public Rejected of(KnownUser user) {
-            return new Rejected(error, reason, detail, callout, user);
+        /** The same refusal, which these users' accounts may see with its detail. */
+        public Rejected of(List<KnownUser> users) {
+            return new Rejected(error, reason, detail, callout, users);
         }
     }
 

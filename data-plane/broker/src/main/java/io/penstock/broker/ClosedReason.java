@@ -46,7 +46,9 @@ public enum ClosedReason {
     INPUT_MEMORY_EXCEEDED("Input Memory Exceeded"),
     OUT_OF_MEMORY("Server Out Of Memory"),
     MQTT_STORAGE_UNAVAILABLE("MQTT Storage Unavailable"),
-    MQTT_LIMIT_EXCEEDED("MQTT Limit Exceeded");
+    MQTT_LIMIT_EXCEEDED("MQTT Limit Exceeded"),
+    AUTH_CALLOUT_UNAVAILABLE("Auth Callout Unavailable"),
+    AUTH_CALLOUT_ENABLED("Auth Callout Enabled");
 
     private final String text;
 

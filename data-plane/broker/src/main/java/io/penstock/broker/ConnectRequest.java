@@ -72,6 +72,11 @@ public record ConnectRequest(
                 proxySignature);
     }
 
+    /** An MQTT client whose password is a JWT, such as a sentinel, has only its user name left for a token. */
+    public boolean userMayBeSecret(ConnectionType type) {
+        return type.isMqtt() && jwt != null;
+    }
+
     @Override
     public String toString() {
         return "ConnectRequest[name=" + name + ", language=" + language + ", version=" + version + ", user=" + user

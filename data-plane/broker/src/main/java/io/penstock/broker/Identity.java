@@ -45,9 +45,21 @@ public record Identity(
      *
      * @param account the account of the service
      * @param sentinel the user that the client connected as in operator mode, else null
+     * @param stated the user's limits, with those that its JWT leaves out as unlimited
      * @param bytes the size of the answer
      */
-    public record Grant(String account, UserClaims sentinel, UserClaims user, int bytes) {}
+    public record Grant(
+            String account, UserClaims sentinel, UserClaims user, io.penstock.claims.UserLimits stated, int bytes) {
+        public Grant withSentinel(UserClaims used) {
+            return new Grant(account, used, user, stated, bytes);
+        }
+
+        /** The user when no template gives it limits. nats-server 2.14 ignored them, so services omit them. */
+        public UserClaims unscopedUser() {
+            return new UserClaims(
+                    user.registered(), user.version(), user.tags(), stated, user.issuerAccount(), user.unknown());
+        }
+    }
 
     /** A user that no tenant-held key signed. */
     public Identity(

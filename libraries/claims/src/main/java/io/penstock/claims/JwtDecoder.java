@@ -5,6 +5,7 @@ import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
+import java.util.List;
 
 /**
  * Reads NATS JWTs of version 2 and 1. What comes out is well-formed, carries a good signature of the issuer it
@@ -45,6 +46,23 @@ public final class JwtDecoder {
                 return user;
             }
             throw new InvalidTokenException("not a user's token");
+        } catch (ParseException e) {
+            throw new InvalidTokenException("not a JWT of three base64url parts", e);
+        }
+    }
+
+    /**
+     * The limits of a token that {@link #decodeUser} has accepted, with those that it leaves out as unlimited. If it writes
+     * -1 for one, the others stay 0, because that is how Go's library writes a limit of 0.
+     */
+    public static UserLimits statedLimits(String token) throws InvalidTokenException {
+        try {
+            JsonObject body = payload(JWSObject.parse(token)).object("nats");
+            UserLimits written = UserLimits.read(body, 0);
+            boolean omitsZeros = body.integer("version") == NEWEST_VERSION
+                    && List.of(written.subscriptions(), written.data(), written.payload())
+                            .contains(ClaimLimit.UNLIMITED);
+            return omitsZeros ? written : UserLimits.read(body, ClaimLimit.UNLIMITED);
         } catch (ParseException e) {
             throw new InvalidTokenException("not a JWT of three base64url parts", e);
         }

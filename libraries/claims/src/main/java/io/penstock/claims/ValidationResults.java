@@ -78,6 +78,6 @@ public final class ValidationResults {
 
     @Override
     public String toString() {
-        return issues.toString();
+        return String.join("; ", issues.stream().map(Issue::description).toList());
     }
 }

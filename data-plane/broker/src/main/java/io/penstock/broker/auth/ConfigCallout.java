@@ -134,11 +134,11 @@ final class ConfigCallout implements Authenticator {
             return;
         }
         CalloutService service = new CalloutService(home, config.issuer(), config.issuer()::equals, config.xkey());
-        callouts.ask(
-                service, login, (user, bytes) -> CompletableFuture.completedFuture(place(user, bytes, login)), answer);
+        callouts.ask(service, login, grant -> CompletableFuture.completedFuture(place(grant, login)), answer);
     }
 
-    private AuthResult.Accepted place(UserClaims user, int bytes, Login login) throws CalloutException {
+    private AuthResult.Accepted place(Identity.Grant grant, Login login) throws CalloutException {
+        UserClaims user = grant.unscopedUser();
         String home = "account \"" + config.account() + "\"";
         if (!user.issuerAccount().isEmpty()) {
             throw new CalloutException("Error non operator mode " + home + ": attempted to use issuer_account");
@@ -155,8 +155,7 @@ final class ConfigCallout implements Authenticator {
         }
         try {
             AuthResult.Accepted accepted = UserVerifier.admitPlain(user, target, login.connection(), clock.instant());
-            return CalloutUsers.admitted(
-                    accepted, new Identity.Grant(config.account(), null, user, bytes), login.user());
+            return CalloutUsers.admitted(accepted, grant, login.user());
         } catch (RefusedException e) {
             throw new CalloutException("Authorized user on " + home + " is refused: " + e.getMessage());
         }

@@ -8,10 +8,12 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
 import io.penstock.broker.auth.login.Rechecks;
+import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.ClaimsListener;
 import io.penstock.broker.resolver.LoadedAccount;
+import io.penstock.claims.AccountClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
@@ -79,7 +81,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
 
     @Override
     public void applied(LoadedAccount account, boolean first) {
-        rechecks.add(account.key(), account.account().connections());
+        recheckAll(account.key(), List.copyOf(account.account().connections()));
         boolean had = account.claims().authorization().isEnabled()
                 ? !withCallout.add(account.key())
                 : withCallout.remove(account.key());
@@ -115,15 +117,62 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
                     return grant != null && grant.account().equals(home);
                 })
                 .toList();
-        rechecks.add(home, placed);
+        recheckAll(home, placed);
+    }
+
+    /** Rights end at once. Only the full checks and the closing are paced. */
+    private void recheckAll(String turn, List<Connection> connections) {
+        connections.stream().filter(this::hasLostAccess).forEach(Connection::silence);
+        rechecks.add(turn, connections);
+    }
+
+    /** The checks that need no parsing, and so can run for all connections in one go. */
+    private boolean hasLostAccess(Connection connection) {
+        LoadedAccount account = accountOf(connection);
+        Identity identity = connection.identity();
+        if (account == null || identity.issuerKey() == null) {
+            return false;
+        }
+        Identity.Grant grant = identity.grant();
+        if (grant != null) {
+            try {
+                callout.requireHonoured(grant);
+            } catch (RefusedException _) {
+                return true;
+            }
+        }
+        AccountClaims claims = account.claims();
+        UserClaims user = grant == null ? tokens.cached(identity.jwt()) : grant.user();
+        return !claims.maySignUsers(user == null ? identity.issuerKey() : user.issuer())
+                || predatesRevocation(connection, claims)
+                || (user != null
+                        && claims.isRevoked(user.subject(), user.registered().issuedAt()));
+    }
+
+    /** A tenant's clock may be ahead, but a JWT is no younger than the connection that uses it. */
+    private static boolean predatesRevocation(Connection connection, AccountClaims account) {
+        Identity identity = connection.identity();
+        String key = identity.grant() == null
+                ? identity.user()
+                : identity.grant().user().subject();
+        return identity.tenantSigned()
+                && account.isRevoked(key, connection.started().getEpochSecond());
+    }
+
+    private LoadedAccount accountOf(Connection connection) {
+        Account bound = connection.account();
+        return bound == null ? null : accounts.find(bound.name());
     }
 
     /** Newer claims may have come into force while the connection waited for its slice. */
     private void recheckNow(Connection connection) {
-        Account bound = connection.account();
-        LoadedAccount account = bound == null ? null : accounts.find(bound.name());
+        LoadedAccount account = accountOf(connection);
         if (account != null) {
             recheck(connection, account);
+        }
+        if (connection.isSilenced()) {
+            // It has missed messages, so it must reconnect even if its key is back.
+            connection.close(ClosedReason.AUTHENTICATION_FAILURE);
         }
     }
 
@@ -131,9 +180,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     // they are there for others to find, so a connection that is a little younger may still have met the old ones.
     @Override
     public void connected(Connection connection) {
-        LoadedAccount account = connection.account() == null
-                ? null
-                : accounts.find(connection.account().name());
+        LoadedAccount account = accountOf(connection);
         Identity.Grant grant = connection.identity().grant();
         if (account != null
                 && (isRecent(account, connection)
@@ -156,6 +203,9 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
 
     private AuthResult.Accepted admit(Connection connection, Identity identity, LoadedAccount account, Instant now)
             throws RefusedException, InvalidTokenException, ClaimsException {
+        if (predatesRevocation(connection, account.claims())) {
+            throw new RefusedException.Revoked("the user connected before the revocation");
+        }
         if (identity.grant() != null) {
             return callout.admit(identity.grant(), account, identity.user(), connection.info(), now);
         }
@@ -178,6 +228,12 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         return TenantKeys.isTenantHeld(account.claims(), user.issuer())
                 ? user
                 : accounts.devices().current(user);
+    }
+
+    private static boolean missesCallouts(Connection connection) {
+        return !connection.permissions().answersCallouts()
+                && connection.subscriptions().stream()
+                        .noneMatch(sub -> sub.pattern().equals(Callouts.SUBJECT));
     }
 
     private void recheck(Connection connection, LoadedAccount account) {
@@ -204,6 +260,11 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             AuthResult.Accepted fresh = admit(connection, identity, account, now);
             if (fresh.identity().management() != identity.management()) {
                 throw new RefusedException("the role of the signing key has changed");
+            }
+            if (fresh.permissions().answersCallouts() && missesCallouts(connection)) {
+                // Client libraries repeat a refused subscription only when they reconnect.
+                connection.close(ClosedReason.AUTH_CALLOUT_ENABLED);
+                return;
             }
             if (!fresh.permissions().isSameAs(connection.permissions())) {
                 connection.updatePermissions(fresh.permissions());

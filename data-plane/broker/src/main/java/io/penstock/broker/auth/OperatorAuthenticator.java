@@ -17,11 +17,15 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
 import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.ValidationResults;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -133,7 +137,9 @@ final class OperatorAuthenticator implements Authenticator {
                     () -> answer.accept(new AuthResult.Rejected(
                             TOO_MANY_LOGINS, ClosedReason.CONNECT_RATE_EXCEEDED, TOO_MANY_LOGINS)));
         } catch (RejectedExecutionException e) {
-            answer.accept(AuthResult.violation("too many connections are being authenticated"));
+            // After an authorization violation the client might not try another node.
+            ClosedReason reason = ClosedReason.SERVER_SHUTDOWN;
+            answer.accept(new AuthResult.Rejected(reason.text(), reason, "the server takes no more logins"));
         }
     }
 
@@ -141,10 +147,10 @@ final class OperatorAuthenticator implements Authenticator {
         try {
             Token token = source == Source.SHORT_PASSWORD
                     ? new Token(null, accounts.devices().userOf(request.password()), source)
-                    : decode(request, source);
-            ValidationResults validity = token.claims().validate(clock.instant());
-            if (validity.isBlocking(true)) {
-                refuseInvalid(token.claims(), validity, answer);
+                    : token(request, source);
+            AuthResult.Rejected invalid = invalid(token.claims());
+            if (invalid != null) {
+                refuseInvalid(token.claims(), invalid, answer);
                 return;
             }
             requirePinned(token.claims().account());
@@ -162,8 +168,8 @@ final class OperatorAuthenticator implements Authenticator {
                         }
                     },
                     executor);
-        } catch (ProxyRequiredException e) {
-            answer.accept(new AuthResult.Rejected(AuthResult.VIOLATION, ClosedReason.PROXY_REQUIRED, e.getMessage()));
+        } catch (InvalidTokenException e) {
+            answer.accept(unreadable(request.jwt(), e));
         } catch (RefusedException | ClaimsException e) {
             answer.accept(AuthResult.violation(e.getMessage()));
         } catch (RuntimeException e) {
@@ -172,24 +178,41 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private AuthResult.Rejected unknownAccount(UserClaims user, Throwable failure) {
-        LoadedAccount meant = accounts.find(tenantKeys.accountOf(user.issuer()));
-        if (meant == null) {
-            return AuthResult.violation("account " + user.account() + " cannot be used: " + failure.getMessage());
-        }
+    private AuthResult.Rejected unreadable(String jwt, InvalidTokenException cause) {
+        String claimed = ClaimedAccount.of(jwt);
         return anonymous(
-                meant,
-                user,
-                user.issuerAccount().isEmpty()
-                        ? OperatorCallout.noIssuerAccount(user.issuer(), meant.key())
-                        : "A user JWT signed by " + user.issuer() + " has a wrong issuer_account; set it to "
-                                + meant.key());
+                tenantKeys.usesTenantKeys(claimed) ? List.of(claimed) : tenantKeys.accountsOf(claimed),
+                "",
+                "A user JWT cannot be read: " + cause.getMessage().replaceAll("\\p{Cntrl}", " "));
     }
 
-    /** A refusal that the account sees without a user, because the client may be a stranger. */
-    private static AuthResult.Rejected anonymous(LoadedAccount account, UserClaims user, String reason) {
+    private AuthResult.Rejected unknownAccount(UserClaims user, Throwable failure) {
+        return misdirected(
+                user, AuthResult.violation("account " + user.account() + " cannot be used: " + failure.getMessage()));
+    }
+
+    /** Tells each account that lists the JWT's signer. They may belong to different tenants, so the text names none. */
+    private AuthResult.Rejected misdirected(UserClaims user, AuthResult.Rejected otherwise) {
+        List<String> meant = tenantKeys.accountsOf(user.issuer());
+        String fault = user.issuerAccount().isEmpty() ? " has no" : " has a wrong";
+        return meant.isEmpty()
+                ? otherwise
+                : anonymous(
+                        meant,
+                        user.issuer(),
+                        "A user JWT signed by " + user.issuer() + fault
+                                + " issuer_account; set it to the account's public key");
+    }
+
+    /** A refusal that the accounts see without a user, because the client may be a stranger. */
+    private AuthResult.Rejected anonymous(List<String> told, String issuer, String reason) {
         return AuthResult.violation(reason)
-                .of(new AuthResult.KnownUser(account.account(), "", "", user.issuer(), LoginMethod.TENANT_KEY));
+                .of(told.stream()
+                        .map(accounts::find)
+                        .filter(Objects::nonNull)
+                        .map(account ->
+                                new AuthResult.KnownUser(account.account(), "", "", issuer, LoginMethod.TENANT_KEY))
+                        .toList());
     }
 
     /** Where a login's user came from. */
@@ -202,69 +225,80 @@ final class OperatorAuthenticator implements Authenticator {
     /** @param jwt null for a device that gave its short password */
     private record Token(String jwt, UserClaims claims, Source source) {}
 
-    private static final class ProxyRequiredException extends RefusedException {
-        private static final long serialVersionUID = 1L;
-
-        ProxyRequiredException(String reason) {
-            super(reason);
+    /** The refusal of a JWT that no account could accept now, or null. */
+    private AuthResult.Rejected invalid(UserClaims user) {
+        if (user.limits().proxyRequired()) {
+            return new AuthResult.Rejected(
+                    AuthResult.VIOLATION,
+                    ClosedReason.PROXY_REQUIRED,
+                    "user " + user.subject() + " must come through a trusted proxy");
         }
+        Instant now = clock.instant();
+        ValidationResults validity = user.validate(now);
+        if (!validity.isBlocking(true)) {
+            return null;
+        }
+        String jwt = "The JWT of user " + user.subject();
+        if (validity.isBlocking(false)) {
+            return AuthResult.violation(jwt + " is not valid: " + validity);
+        }
+        return AuthResult.violation(
+                user.isExpired(now)
+                        ? jwt + " expired at "
+                                + Instant.ofEpochSecond(user.registered().expiresAt())
+                        : jwt + " is not valid yet; check the signer's clock, and that nbf is in seconds");
     }
 
-    private Token decode(ConnectRequest request, Source source) throws RefusedException {
-        Token token = token(request, source);
-        if (token.claims().limits().proxyRequired()) {
-            throw new ProxyRequiredException("user " + token.claims().subject() + " must come through a trusted proxy");
-        }
-        return token;
-    }
-
-    /** A JWT whose only fault is its time is reported to its account. */
-    private void refuseInvalid(UserClaims user, ValidationResults validity, Consumer<AuthResult> answer) {
-        AuthResult.Rejected rejected =
-                AuthResult.violation("user JWT of " + user.subject() + " is not valid: " + validity);
-        if (validity.isBlocking(false) || !isPinned(user.account())) {
+    private void refuseInvalid(UserClaims user, AuthResult.Rejected rejected, Consumer<AuthResult> answer) {
+        if (!NKeys.isPublicKey(KeyType.ACCOUNT, user.account())) {
+            answer.accept(misdirected(user, rejected));
+        } else if (!isPinned(user.account())) {
             answer.accept(rejected);
-            return;
+        } else {
+            var _ = accounts.lookup(user.account())
+                    .whenComplete((account, failure) -> answer.accept(
+                            failure == null ? attributed(rejected, user, account) : misdirected(user, rejected)));
         }
-        var _ = accounts.lookup(user.account())
-                .whenComplete((account, failure) ->
-                        answer.accept(failure == null ? attributed(rejected, user, account) : rejected));
     }
 
     /** Anybody can name an account in a JWT, so only JWTs that the account issued count as its users'. */
     private AuthResult.Rejected attributed(AuthResult.Rejected rejected, UserClaims user, LoadedAccount account) {
         if (!account.claims().maySignUsers(user.issuer()) && tenantKeys.usesTenantKeys(account.key())) {
             return anonymous(
-                    account,
-                    user,
+                    List.of(account.key()),
+                    user.issuer(),
                     "A user JWT is signed by " + user.issuer() + ", which is no signing key of account "
                             + account.key());
         }
-        if (!account.claims().maySignUsers(user.issuer()) || UserVerifier.isManagement(user, account.claims())) {
+        if (!account.claims().maySignUsers(user.issuer())) {
+            return misdirected(user, rejected);
+        }
+        if (UserVerifier.isManagement(user, account.claims())) {
             return rejected;
         }
-        return rejected.of(new AuthResult.KnownUser(
+        return rejected.of(List.of(new AuthResult.KnownUser(
                 account.account(),
                 user.subject(),
                 user.registered().name(),
                 user.issuer(),
                 TenantKeys.isTenantHeld(account.claims(), user.issuer())
                         ? LoginMethod.TENANT_KEY
-                        : LoginMethod.CREDENTIAL));
+                        : LoginMethod.CREDENTIAL)));
     }
 
-    private Token token(ConnectRequest request, Source source) throws RefusedException {
-        String failure = "authentication requires a user JWT";
+    private Token token(ConnectRequest request, Source source) throws RefusedException, InvalidTokenException {
+        String sentinel = defaultSentinel;
         if (request.jwt() != null && !request.jwt().isEmpty()) {
             try {
                 return new Token(request.jwt(), tokens.decode(request.jwt()), source);
             } catch (InvalidTokenException e) {
-                failure = "user JWT is not valid: " + e.getMessage();
+                if (sentinel == null) {
+                    throw e;
+                }
             }
         }
-        String sentinel = defaultSentinel;
         if (sentinel == null) {
-            throw new RefusedException(failure);
+            throw new RefusedException("authentication requires a user JWT");
         }
         try {
             return new Token(sentinel, tokens.decode(sentinel), source);
@@ -339,7 +373,10 @@ final class OperatorAuthenticator implements Authenticator {
             return attributed(AuthResult.violation(e.getMessage()), token.claims(), account);
         } catch (ClaimsException | RuntimeException e) {
             LOG.debug("a login to account {} failed", account.key(), e);
-            return AuthResult.violation("authentication failed: the server could not process the user JWT");
+            return attributed(
+                    AuthResult.violation("authentication failed: the server could not process the user JWT"),
+                    token.claims(),
+                    account);
         }
     }
 }

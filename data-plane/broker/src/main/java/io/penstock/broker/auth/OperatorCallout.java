@@ -12,6 +12,7 @@ import io.penstock.broker.callout.Login;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,11 +73,7 @@ final class OperatorCallout {
                 home.key(),
                 claims::maySignUsers,
                 claims.authorization().xkey());
-        callouts.ask(
-                service,
-                login,
-                (user, bytes) -> place(new Identity.Grant(home.key(), sentinel, user, bytes), login, pinned),
-                answer);
+        callouts.ask(service, login, grant -> place(grant.withSentinel(sentinel), login, pinned), answer);
     }
 
     /** The error for the clients of a suspended callout account; null for any other account, or none. */
@@ -86,25 +84,21 @@ final class OperatorCallout {
                 : null;
     }
 
-    static String noIssuerAccount(String issuer, String account) {
-        return "A user JWT signed by " + issuer + " has no issuer_account; set it to " + account;
-    }
-
     private void requireIssuerAccount(Identity.Grant grant) throws RefusedException {
         LoadedAccount home = accounts.find(grant.account());
         if (home == null || !grant.user().issuerAccount().isEmpty()) {
             return;
         }
         String issuer = grant.user().issuer();
-        LoadedAccount meant = Stream.concat(
-                        home.claims().authorization().allowedAccounts().stream(), Stream.of(home.key()))
+        String meant = Stream.concat(home.claims().authorization().allowedAccounts().stream(), Stream.of(home.key()))
                 .map(accounts::find)
                 .filter(Objects::nonNull)
                 .filter(account -> TenantKeys.isTenantHeld(account.claims(), issuer))
-                .findFirst()
-                .orElse(null);
-        if (meant != null) {
-            throw new RefusedException(noIssuerAccount(issuer, meant.key()));
+                .map(LoadedAccount::key)
+                .distinct()
+                .collect(Collectors.joining(" or "));
+        if (!meant.isEmpty()) {
+            throw new RefusedException("A user JWT signed by " + issuer + " has no issuer_account; set it to " + meant);
         }
     }
 
@@ -125,7 +119,10 @@ final class OperatorCallout {
                 if (failure != null) {
                     throw new RefusedException(noAccount(grant));
                 }
-                return admit(grant, target, login.user(), login.connection(), clock.instant());
+                String name = login.request().userMayBeSecret(login.connection().type())
+                        ? grant.user().subject()
+                        : login.user();
+                return admit(grant, target, name, login.connection(), clock.instant());
             } catch (RefusedException e) {
                 AuthResult.KnownUser user = failure == null
                         ? new AuthResult.KnownUser(
@@ -154,11 +151,16 @@ final class OperatorCallout {
         if (!target.claims().maySignUsers(grant.user().issuer())) {
             throw new RefusedException("User JWT issuer \"" + grant.user().issuer() + "\" is not known");
         }
-        return CalloutUsers.admitted(
-                verifier.admit(grant.user(), null, target, null, connection, now), grant, claimedName);
+        boolean scoped = target.claims()
+                .signingKey(grant.user().issuer())
+                .map(SigningKey::scope)
+                .isPresent();
+        UserClaims user = scoped ? grant.user() : grant.unscopedUser();
+        return CalloutUsers.admitted(verifier.admit(user, null, target, null, connection, now), grant, claimedName);
     }
 
-    private void requireHonoured(Identity.Grant grant) throws RefusedException {
+    /** Requires that the callout still exists, and still allows the sentinel and the target. */
+    void requireHonoured(Identity.Grant grant) throws RefusedException {
         LoadedAccount home = accounts.find(grant.account());
         UserClaims sentinel = grant.sentinel();
         if (home == null

@@ -2,8 +2,10 @@ package io.penstock.broker.auth;
 
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,6 +48,7 @@ final class ScopeTemplate {
 
     private final Values values;
     private final boolean tenantSigned;
+    private final Map<String, List<String>> userTags = new HashMap<>();
     private long written;
 
     private ScopeTemplate(Values values, boolean tenantSigned) {
@@ -167,17 +170,39 @@ final class ScopeTemplate {
     }
 
     private List<String> literal(String call, List<String> given) throws RefusedException {
-        if (tenantSigned && given.stream().anyMatch(NOT_LITERAL.asPredicate())) {
-            throw new RefusedException(
-                    "user " + values.user() + " has a dot, blank or wildcard in its value for {{" + call + "}}");
+        if (!tenantSigned) {
+            return given;
         }
-        return given;
+        List<String> tokens = new ArrayList<>(given.size());
+        for (String value : given) {
+            tokens.add(token(call, value));
+        }
+        return tokens;
+    }
+
+    /**
+     * The dots of a mail address become {@code //}, as in an MQTT topic. Otherwise the subjects of {@code a@b.co} would
+     * cover those of {@code a@b.co.uk}. No two values give the same token.
+     */
+    private String token(String call, String value) throws RefusedException {
+        boolean mail = value.contains("@");
+        String token = mail ? value.replace(".", "//") : value;
+        if (mail && value.contains("/") && token.contains("//")) {
+            throw new RefusedException(
+                    "user " + values.user() + " has a slash in its mail address for {{" + call + "}}");
+        }
+        if (NOT_LITERAL.matcher(token).find()) {
+            throw new RefusedException("user " + values.user()
+                    + " has a blank, a wildcard, or a dot outside a mail address in its value for {{" + call + "}}");
+        }
+        return token;
     }
 
     private List<String> resolve(String entry, String call) throws RefusedException {
         String lower = call.toLowerCase(Locale.ROOT);
         if (lower.startsWith("tag(") && lower.endsWith(")")) {
-            return literal(call, tagValues(values.tags(), lower.substring("tag(".length(), lower.length() - 1)));
+            String key = lower.substring("tag(".length(), lower.length() - 1);
+            return literal(call, userTags.computeIfAbsent(key, _ -> tagValues(values.tags(), key)));
         }
         if (lower.startsWith("account-tag(") && lower.endsWith(")")) {
             return tagValues(values.accountTags(), lower.substring("account-tag(".length(), lower.length() - 1));

@@ -92,6 +92,10 @@ final class UserVerifier {
                 || (tenantSigned && issuer.revocations().containsKey(claims.subject()))) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
         }
+        if (tenantSigned && request != null && TenantClaims.mayPredateRevocation(claims, issuer, now)) {
+            throw new RefusedException.Revoked("user " + claims.subject()
+                    + " has an iat in the future, and all users have just been revoked; check the signer's clock");
+        }
         String here = region.get();
         if (here != null
                 && !isManagement(claims, issuer)

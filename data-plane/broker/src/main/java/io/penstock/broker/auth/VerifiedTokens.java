@@ -43,6 +43,11 @@ final class VerifiedTokens {
         return claims == null ? JwtDecoder.decodeUser(jwt) : claims;
     }
 
+    /** Null unless the token is in the cache. */
+    UserClaims cached(String jwt) {
+        return jwt == null ? null : verified.get(jwt);
+    }
+
     /** The claims of an open connection's JWT, whose signature was verified at login. */
     UserClaims reread(String jwt) throws InvalidTokenException {
         UserClaims claims = verified.get(jwt);

@@ -1,6 +1,7 @@
 package io.penstock.broker.callout;
 
 import io.penstock.broker.AuthResult;
+import java.util.List;
 
 /** Why a callout admitted nobody. The service's account is told the message; the client is not. */
 public final class CalloutException extends Exception {
@@ -18,7 +19,7 @@ public final class CalloutException extends Exception {
         this.user = user;
     }
 
-    AuthResult.KnownUser user() {
-        return user;
+    List<AuthResult.KnownUser> users() {
+        return user == null ? List.of() : List.of(user);
     }
 }

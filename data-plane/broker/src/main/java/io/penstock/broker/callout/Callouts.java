@@ -3,7 +3,9 @@ package io.penstock.broker.callout;
 import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
+import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Identity;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.auth.login.FairShares;
@@ -14,7 +16,6 @@ import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.claims.Claims;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.NKeySigner;
-import io.penstock.claims.UserClaims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,13 +61,14 @@ public final class Callouts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Callouts.class);
     private static final String TOO_MANY = "Too many auth callouts are pending";
     private static final String NO_SERVICE = "No auth callout service is listening on " + SUBJECT;
+    private static final String TOO_LATE = "Authorization callout response not received in time";
     private static final String SERVICE_ERROR = "Nats-Service-Error";
     private static final byte[] NO_HEADERS = {};
 
     /** Decides where the user of a verified answer goes. */
     @FunctionalInterface
     public interface Placement {
-        CompletionStage<AuthResult.Accepted> place(UserClaims user, int answerBytes) throws CalloutException;
+        CompletionStage<AuthResult.Accepted> place(Identity.Grant grant) throws CalloutException;
     }
 
     private final Broker broker;
@@ -92,12 +94,12 @@ public final class Callouts implements AutoCloseable {
     public void ask(CalloutService service, Login login, Placement placement, Consumer<AuthResult> answer) {
         Account account = service.account();
         if (service.managed() && !account.hasInterest(SUBJECT)) {
-            answer.accept(refusal(account, NO_SERVICE));
+            answer.accept(unavailable(account, NO_SERVICE));
             return;
         }
         long bytes = PENDING_BYTES + Login.bytesOf(login.request());
         if (!enter(service, bytes)) {
-            answer.accept(refusal(account, TOO_MANY));
+            answer.accept(unavailable(account, TOO_MANY));
             return;
         }
         Call call = new Call(service, login, placement, broker.options().authTimeout());
@@ -142,14 +144,21 @@ public final class Callouts implements AutoCloseable {
         return AuthResult.violation(line).reportedTo(account);
     }
 
+    /** Client libraries give up after two authorization violations, but keep trying after this error. */
+    private static AuthResult.Rejected unavailable(Account account, String cause) {
+        ClosedReason reason = ClosedReason.AUTH_CALLOUT_UNAVAILABLE;
+        return new AuthResult.Rejected(reason.text(), reason, cause, account);
+    }
+
     private static AuthResult.Rejected failed(CalloutService service, Throwable failure) {
         Account account = service.account();
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null -> failed(service, wrapped.getCause());
+            case RejectedExecutionException unsent -> unavailable(account, unsent.getMessage());
             case CalloutException refused ->
-                refusal(account, refused.getMessage()).of(refused.user());
+                refusal(account, refused.getMessage()).of(refused.users());
             case TimeoutException _ ->
-                refusal(account, "Authorization callout response not received in time" + service.xkeyHint());
+                service.managed() ? unavailable(account, TOO_LATE + service.xkeyHint()) : refusal(account, TOO_LATE);
             default -> {
                 LOG.debug("an auth callout of account {} failed", account.name(), failure);
                 yield refusal(
@@ -208,7 +217,7 @@ public final class Callouts implements AutoCloseable {
 
         private void abandon(String reason, Runnable cleanup) {
             cleanup.run();
-            result.completeExceptionally(new CalloutException(reason));
+            result.completeExceptionally(new RejectedExecutionException(reason));
         }
 
         void send() throws CalloutException {
@@ -240,7 +249,7 @@ public final class Callouts implements AutoCloseable {
             }
             client.flush();
             if (!received && service.managed()) {
-                throw new CalloutException(NO_SERVICE);
+                throw new RejectedExecutionException(NO_SERVICE);
             }
         }
 
@@ -267,13 +276,13 @@ public final class Callouts implements AutoCloseable {
             later(
                     service.account().name() + " answers",
                     size + Login.bytesOf(login.request()),
-                    () -> place(expected.read(answer, clock.instant()), size),
+                    () -> place(expected.read(answer, clock.instant())),
                     () -> memory.release(size));
             return 1;
         }
 
-        private void place(UserClaims user, int size) throws CalloutException {
-            var _ = placement.place(user, size).whenComplete((accepted, failure) -> {
+        private void place(Identity.Grant grant) throws CalloutException {
+            var _ = placement.place(grant).whenComplete((accepted, failure) -> {
                 if (failure == null) {
                     result.complete(accepted);
                 } else {

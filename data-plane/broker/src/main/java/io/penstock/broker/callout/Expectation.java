@@ -1,10 +1,12 @@
 package io.penstock.broker.callout;
 
+import io.penstock.broker.Identity;
 import io.penstock.claims.Claims;
 import io.penstock.claims.GenericClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.UserClaims;
+import io.penstock.claims.UserLimits;
 import io.penstock.claims.ValidationResults;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -20,7 +22,7 @@ record Expectation(CalloutService service, Login login, String serverId, String 
     private static final String JWT_START = "eyJ";
 
     /** The user that an answer admits. Who signed the user JWT is left for the caller to check. */
-    UserClaims read(byte[] answer, Instant now) throws CalloutException {
+    Identity.Grant read(byte[] answer, Instant now) throws CalloutException {
         if (answer.length == 0) {
             throw new CalloutException(
                     "Auth callout violation: \"no reason supplied\"" + onAccount() + service.xkeyHint());
@@ -35,7 +37,11 @@ record Expectation(CalloutService service, Login login, String serverId, String 
             token = new String(opened, StandardCharsets.ISO_8859_1);
         }
         try {
-            return user(JwtDecoder.decodeUser(userJwt(JwtDecoder.decode(token), sealed, now)), now);
+            String jwt = userJwt(JwtDecoder.decode(token), sealed, now);
+            UserClaims user = user(JwtDecoder.decodeUser(jwt), now);
+            UserLimits stated =
+                    JwtDecoder.statedLimits(jwt).withPermissions(user.limits().permissions());
+            return new Identity.Grant(service.account().name(), null, user, stated, answer.length);
         } catch (InvalidTokenException e) {
             throw new CalloutException("Auth callout response is not valid: " + login.redact(e.getMessage()));
         }

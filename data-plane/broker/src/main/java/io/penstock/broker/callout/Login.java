@@ -53,8 +53,7 @@ public record Login(ConnectRequest request, ConnectionInfo connection, Identity 
 
     /** The beginning of a service's text, without the client's token and password. */
     String redact(String text) {
-        // An MQTT client whose password is the sentinel has only its user name left for a token.
-        boolean tokenAsUser = connection.type().isMqtt() && request.jwt() != null;
+        boolean tokenAsUser = request.userMayBeSecret(connection.type());
         List<String> secrets = Stream.of(request.token(), request.password(), tokenAsUser ? request.user() : null)
                 .filter(secret -> secret != null && !secret.isBlank())
                 .map(String::strip)

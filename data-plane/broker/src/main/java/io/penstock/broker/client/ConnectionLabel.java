@@ -32,7 +32,8 @@ final class ConnectionLabel {
         if (!program.isEmpty()) {
             appendQuoted(label, program);
         }
-        String user = user(said, who);
+        boolean secret = who.grant() != null && said.userMayBeSecret(info.type());
+        String user = secret ? "jwt:" + who.user() : user(said, who);
         if (!user.isEmpty()) {
             appendQuoted(label, account.publicName() + "/" + user);
         }

@@ -4,6 +4,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.permission.SystemDenials;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
@@ -113,6 +114,10 @@ public final class ConnectionSubscriptions {
     public List<String> apply(Permissions permissions) {
         List<String> errors = new ArrayList<>();
         for (SubscriptionEntry sub : List.copyOf(bySid.values())) {
+            if (sub.account().isManaged() && sub.pattern().equals(SystemDenials.CALLOUT_REQUEST)) {
+                // The callout may be turned on again. The router gives requests only to the current service.
+                continue;
+            }
             if (!permissions.canSubscribe(sub.pattern(), sub.queue())) {
                 bySid.remove(sub.sid());
                 removed(sub);

@@ -15,6 +15,9 @@ public final class SubscriptionMemory implements MemoryHolder {
     /** The heap bytes of a connection with its channel, parser and session. */
     private static final int CONNECTION_BYTES = 5 * 1024;
 
+    /** The heap bytes of a tag without its text. */
+    private static final int TAG_BYTES = 48;
+
     private final AccountConnection connection;
 
     /** Null while the connection is not bound. */
@@ -39,13 +42,15 @@ public final class SubscriptionMemory implements MemoryHolder {
         if (!exempt) {
             share.add(this);
         }
-        // No control line limits these in MQTT.
-        long credentials = connection.type().isMqtt() ? 2L * length(request.user()) + length(request.password()) : 0;
+        long credentials = 2L * length(request.user()) + length(request.password()) + length(request.token());
         return tryCharge(CONNECTION_BYTES
                 + credentials
+                + (long) TAG_BYTES * identity.tags().size()
                 + 2L
                         * (length(request.jwt())
                                 + length(request.name())
+                                + length(request.language())
+                                + length(request.version())
                                 + (identity.grant() == null
                                         ? 0
                                         : identity.grant().bytes())));

@@ -74,10 +74,9 @@ final class RecentEvents implements BrokerEvents {
 
     @Override
     public void authenticationFailed(Connection connection, AuthResult.Rejected rejected) {
-        AuthResult.KnownUser user = rejected.known();
         Account home = rejected.callout();
         boolean byCallout = home != null && managed.test(home);
-        if (user == null && byCallout) {
+        if (rejected.known().isEmpty() && byCallout) {
             // Nobody knows yet which target the client wanted.
             EventLog.Event event = event(
                     connection,
@@ -88,7 +87,11 @@ final class RecentEvents implements BrokerEvents {
                     new Admission(LoginMethod.CALLOUT, ""));
             store(home.name(), connection, event);
             targets.apply(home).forEach(target -> store(target, connection, event));
-        } else if (user != null && managed.test(user.account())) {
+        }
+        for (AuthResult.KnownUser user : rejected.known()) {
+            if (!managed.test(user.account())) {
+                continue;
+            }
             EventLog.Event event = refusedLogin(user, connection, rejected.detail());
             store(user.account().name(), connection, event);
             if (byCallout && !home.equals(user.account())) {

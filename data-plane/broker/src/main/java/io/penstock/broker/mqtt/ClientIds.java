@@ -24,11 +24,18 @@ final class ClientIds {
         return id;
     }
 
-    /** The user's name, or else their key. A callout's user has a new key at each login, which cannot own a session. */
+    /** The user's name, or else their key. */
     private static String owner(Identity user) {
-        if (user.grant() == null) {
-            return user.nameTag().isEmpty() ? user.user() : user.nameTag();
+        return user.nameTag() == null || user.nameTag().isEmpty() ? user.user() : user.nameTag();
+    }
+
+    /** A callout's user has a new key at each login, so without a name nobody could resume its session. */
+    static void requireLastingOwner(Identity user) {
+        if (user.tenantSigned()
+                && user.grant() != null
+                && owner(user).equals(user.grant().user().subject())) {
+            throw new PacketException(
+                    Reason.NOT_AUTHORIZED, "a persistent session needs a lasting name in the auth callout's user JWT");
         }
-        return user.user().equals(user.grant().user().subject()) ? "" : user.user();
     }
 }

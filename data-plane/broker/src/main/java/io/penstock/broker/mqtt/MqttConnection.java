@@ -199,6 +199,9 @@ public final class MqttConnection extends UserConnection {
             Will will = connect.will() == null ? null : authorize(connect.will());
             willSubject = will == null ? null : will.message().subject();
             expirySeconds = capped(connect.expirySeconds());
+            if (expirySeconds > 0) {
+                ClientIds.requireLastingOwner(identity());
+            }
             int window = Math.min(
                     Delivery.LAST_SESSION_ID,
                     Math.min(connect.terms().receiveMaximum(), options().maxAckPending()));
@@ -398,6 +401,7 @@ public final class MqttConnection extends UserConnection {
         }
         if (session != null) {
             boolean permitted = Reason.of(reason) != Reason.NOT_AUTHORIZED
+                    && !isSilenced()
                     && !account().restriction().stopsPublishing();
             session.detach(stage == Stage.OPEN && willSubject != null && permitted, expirySeconds);
         }

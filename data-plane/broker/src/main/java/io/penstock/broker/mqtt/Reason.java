@@ -68,6 +68,7 @@ enum Reason {
             case SERVER_SHUTDOWN -> SHUTTING_DOWN;
             case KICKED -> ADMINISTRATIVE_ACTION;
             case OUT_OF_MEMORY -> SERVER_BUSY;
+            case AUTH_CALLOUT_UNAVAILABLE -> SERVER_UNAVAILABLE;
             default -> UNSPECIFIED;
         };
     }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.buffer.ByteBufUtil;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.protocol.Subjects;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -17,6 +19,9 @@ import java.util.function.Supplier;
  */
 final class RequestInfo {
     static final String NAME = "Nats-Request-Info";
+
+    /** A leaf link takes only 8 KiB of headers beyond its payload limit, and a CONNECT may be longer. */
+    private static final int MAX_BYTES = 6 * 1024;
 
     /** The mapper is created at first use, because it lengthens the start. */
     private static final class Reader {
@@ -46,7 +51,11 @@ final class RequestInfo {
         if (message.reply() != null && message.reply().endsWith(".$FI")) {
             info.put("reply", Subjects.toUtf8(message.reply()));
         }
-        return HeaderBlock.with(headers, NAME, info.toString());
+        String json = info.toString();
+        if (ByteBufUtil.utf8Bytes(json) > MAX_BYTES) {
+            json = info.remove(List.of("jwt", "name", "lang", "ver")).toString();
+        }
+        return HeaderBlock.with(headers, NAME, json);
     }
 
     private static ObjectNode passedOn(String before, String importer) {

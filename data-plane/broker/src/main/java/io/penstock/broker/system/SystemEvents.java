@@ -161,7 +161,9 @@ final class SystemEvents implements BrokerEvents {
             ObjectNode event = disconnect(connection, rejected.reason()).put("reason", rejected.detail());
             ObjectNode client = event.withObjectProperty("client")
                     .put("acc", rejected.callout().name());
-            Json.putPresent(client, "user", connection.request().user());
+            if (!connection.request().userMayBeSecret(connection.type())) {
+                Json.putPresent(client, "user", connection.request().user());
+            }
             return event;
         });
     }

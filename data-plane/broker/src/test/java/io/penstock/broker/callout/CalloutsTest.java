@@ -54,7 +54,7 @@ class CalloutsTest {
     private static CompletableFuture<AuthResult> ask(Callouts callouts, Account account) {
         CompletableFuture<AuthResult> result = new CompletableFuture<>();
         CalloutService service = new CalloutService(account, "issuer", _ -> false, "");
-        callouts.ask(service, LOGIN, (_, _) -> new CompletableFuture<>(), result::complete);
+        callouts.ask(service, LOGIN, _ -> new CompletableFuture<>(), result::complete);
         return result;
     }
 
@@ -98,7 +98,7 @@ class CalloutsTest {
                     new CalloutService(node.broker().accounts().getOrCreate("silent"), "issuer", _ -> false, "");
             List<AuthResult> refused = new CopyOnWriteArrayList<>();
             for (int i = 0; i < 32; i++) {
-                callouts.ask(service, large, (_, _) -> new CompletableFuture<>(), refused::add);
+                callouts.ask(service, large, _ -> new CompletableFuture<>(), refused::add);
             }
 
             assertThat(refused).hasSize(1);

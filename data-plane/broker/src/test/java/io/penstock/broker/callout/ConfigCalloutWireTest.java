@@ -199,6 +199,19 @@ class ConfigCalloutWireTest {
     }
 
     @Test
+    void anAnswerWithoutLimitsLimitsNothingUnlikeOnNatsServer() throws Exception {
+        try (TestingWire client = login(GUEST, r -> admit(r, r.user("", "A", 0), UserLimits.SCOPED))) {
+            if (side == TestingSide.REFERENCE) {
+                assertThat(client.next()).contains("maximum subscriptions exceeded");
+                return;
+            }
+            client.send("SUB echo 1");
+            client.publish("echo", "", "hello");
+            assertThat(client.message().payload()).isEqualTo("hello");
+        }
+    }
+
+    @Test
     void permissionsAndExpiryOfTheAnswerApply() throws Exception {
         Permissions.Rules denied = new Permissions.Rules(List.of(), List.of("secret"));
         UserLimits limits = UserLimits.UNLIMITED.withPermissions(new Permissions(denied, denied, null));

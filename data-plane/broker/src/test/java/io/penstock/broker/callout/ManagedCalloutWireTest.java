@@ -1,6 +1,5 @@
 package io.penstock.broker.callout;
 
-import static io.penstock.broker.callout.TestingService.VIOLATION;
 import static io.penstock.broker.testing.TestingOperator.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import io.penstock.testkit.FreePorts;
 import io.penstock.testkit.ServerProcess;
 import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.MqttWireClient;
+import io.penstock.testkit.mqtt.Publish;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,7 +144,7 @@ class ManagedCalloutWireTest {
             mute.next();
         }
 
-        assertThat(keep(silent.connect(east.port(), TOKEN)).next()).isEqualTo(VIOLATION);
+        assertThat(keep(silent.connect(east.port(), TOKEN)).next()).isEqualTo(TestingService.UNAVAILABLE);
         assertThat(mute.wire.isQuiet()).isTrue();
         TestingWire neighbour = keep(tenant.connect(east.port(), TOKEN));
         admitNext();
@@ -179,6 +180,58 @@ class ManagedCalloutWireTest {
         assertThat(asPassword.get()).isZero();
 
         assertThat(mqtt(targetUser(), TOKEN).get()).isIn(0x86, 0x87);
+    }
+
+    @Test
+    void aLongTokenLogsInWithTheDefaultControlLine() throws Exception {
+        String token = "t".repeat(15_000);
+        try (TestingWire client = tenant.connect(west.port(), token)) {
+            assertThat(admitNext().at("/connect_opts/auth_token").asText()).isEqualTo(token);
+            client.flush();
+        }
+    }
+
+    @Test
+    void aRefusalsEventHidesATokenThatCameAsMqttUserName() throws Exception {
+        try (TestingWire events = TestingOperator.dial(
+                west.port(), user(tenant.serviceUser, tenant.home, null, TestingTenant.BEARER), tenant.serviceUser)) {
+            events.send("SUB $SYS.ACCOUNT.CLIENT.AUTH.ERR 1");
+            events.flush();
+            CompletableFuture<Integer> refused = mqtt(TOKEN, tenant.sentinel);
+            TestingService.Request request = service.next();
+            service.answer(request, request.response(tenant.homeKey, Map.of("error", "unknown token")));
+
+            assertThat(refused.get()).isIn(0x86, 0x87);
+            assertThat(events.message().payload()).contains("unknown token").doesNotContain(TOKEN);
+        }
+    }
+
+    @Test
+    void mqttUsersWithoutANameShareNoSessionAndKeepNone() throws Exception {
+        Connect phone = Connect.of(MqttWireClient.V5, "phone").login(tenant.sentinel, TOKEN);
+        try (MqttWireClient first = MqttWireClient.open(mqttPort, MqttWireClient.V5);
+                MqttWireClient second = MqttWireClient.open(mqttPort, MqttWireClient.V5);
+                MqttWireClient third = MqttWireClient.open(mqttPort, MqttWireClient.V5)) {
+            assertThat(admitNameless(first, phone)).isZero();
+            assertThat(admitNameless(second, phone)).isZero();
+            assertThat(first.publish(Publish.of("still/here", "", 1))).isLessThan(0x80);
+            assertThat(admitNameless(third, phone.persistent())).isEqualTo(0x87);
+        }
+    }
+
+    private int admitNameless(MqttWireClient client, Connect connect) throws Exception {
+        CompletableFuture<Integer> reason =
+                CompletableFuture.supplyAsync(() -> client.handshake(connect).reason());
+        TestingService.Request request = service.next();
+        service.answer(
+                request,
+                request.admit(
+                        tenant.homeKey,
+                        tenant.targetKey,
+                        request.user("", "", 0),
+                        TestingTenant.BEARER,
+                        tenant.target.publicKey()));
+        return reason.get();
     }
 
     @Test

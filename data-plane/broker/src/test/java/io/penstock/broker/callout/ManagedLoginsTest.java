@@ -22,6 +22,7 @@ import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaimsBuilder;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.JetStreamClaimLimits;
+import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.Permissions;
@@ -134,6 +135,125 @@ class ManagedLoginsTest {
     }
 
     @Test
+    void anInvalidOrUnreadableJwtLeavesAPlainCause() throws Exception {
+        Permissions emptyId =
+                new Permissions(new Permissions.Rules(List.of("users..>"), List.of()), Permissions.Rules.NONE, null);
+        UserLimits proxied =
+                new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, true, List.of());
+        UserClaims eve = eve(tenant.target.publicKey(), BEARER);
+
+        assertCause(signed(eve(eve.account(), BEARER.withPermissions(emptyId))), "users..>");
+        assertCause(signed(eve(eve.account(), proxied)), "user eve must come through a trusted proxy");
+        assertCause(
+                signed(eve.withRegistered(eve.registered().expiringAt(60))),
+                "The JWT of user eve expired at 1970-01-01T00:01:00Z");
+        assertCause(signed(eve("acc_1", BEARER)), "has a wrong issuer_account");
+        assertCause(signed(eve) + "AAAA", "A user JWT cannot be read");
+        assertThat(refusals(tenant.target)).doesNotContain("Issue[");
+        assertThat(refusals(tenant.home)).isEmpty();
+    }
+
+    @Test
+    void eachAccountThatListsAKeyHearsOfAMissingIssuerAccount() throws Exception {
+        NKeyPair second = pair(KeyType.ACCOUNT);
+        push(tenant.managed(second, new SigningKey(tenant.targetKey.publicKey(), null)));
+
+        assertCause(signed(eve("", BEARER)), "has no issuer_account");
+
+        assertThat(refusals(second)).contains("has no issuer_account").doesNotContain(tenant.target.publicKey());
+    }
+
+    @Test
+    void aLimitThatAnAnswerStatesAppliesEvenIfItIsZero() throws Exception {
+        Map<String, Object> body = Map.of("subs", 0, "issuer_account", tenant.target.publicKey());
+        TestingWire client = login(r -> r.response(
+                tenant.homeKey,
+                Map.of(
+                        "jwt",
+                        encode(
+                                new UserClaims(r.user("bob", "", 0), 2, List.of(), UserLimits.SCOPED, "", body),
+                                tenant.targetKey))));
+
+        client.publish("a", "", "hello");
+        client.flush();
+        client.send("SUB a 1");
+        assertThat(client.next()).contains("maximum subscriptions");
+    }
+
+    @Test
+    void aZeroLimitThatGosLibraryLeavesOutOfAnAnswerStillApplies() throws Exception {
+        UserLimits publishOnly =
+                new UserLimits(Permissions.NONE, List.of(), List.of(), "", 0, -1, -1, false, false, List.of());
+        TestingWire client = login(r -> tenant.admit(r, publishOnly, 0));
+
+        client.send("SUB a 1");
+        assertThat(client.next()).contains("maximum subscriptions");
+    }
+
+    @Test
+    void aServiceHearsAgainOnceItsCalloutIsBack() throws Exception {
+        push(tenant.managed(tenant.home, new SigningKey(tenant.homeKey.publicKey(), null)));
+        var connection = account(tenant.home).connections().iterator().next();
+        await(() -> !connection.permissions().answersCallouts());
+        TestingWire startedMeanwhile =
+                kept(dial(node.port(), user(tenant.serviceUser, tenant.home, null, BEARER), tenant.serviceUser));
+        startedMeanwhile.send("SUB " + Callouts.SUBJECT + " 1");
+        assertThat(startedMeanwhile.next()).contains("Permissions Violation");
+
+        push(tenant.homeClaims());
+        await(() -> connection.permissions().answersCallouts());
+
+        admitted();
+        assertThat(startedMeanwhile.isClosed()).isTrue();
+    }
+
+    @Test
+    void revokingAllUsersEndsAJwtThatIsDatedAhead() throws Exception {
+        String ahead = JwtEncoder.encode(eve(tenant.target.publicKey(), BEARER), tenant.targetKey, now() + 60);
+        TestingWire client = kept(dial(node.port(), ahead, tenant.sentinelUser));
+        client.flush();
+
+        push(tenant.targetClaims().revocations(Map.of("*", now())));
+
+        assertThat(client.next()).contains("Revoked");
+        assertCause(ahead, "all users have just been revoked");
+    }
+
+    @Test
+    void aJwtSignedJustAfterARevocationOfAllUsersWorks() throws Exception {
+        push(tenant.targetClaims().revocations(Map.of("*", now() - 1)));
+
+        direct(tenant.targetKey, BEARER).flush();
+        admitted();
+    }
+
+    @Test
+    void aRemovedKeysUsersNeitherSendNorReceiveWhileTheyWaitToBeClosed() throws Exception {
+        TestingWire backend = direct(tenant.target, BEARER);
+        backend.send("SUB up 1");
+        backend.flush();
+        String jwt = signed(eve(tenant.target.publicKey(), BEARER));
+        List<TestingWire> users = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            users.add(kept(TestingWire.connect(node.port(), "\"jwt\":\"" + jwt + "\"")));
+            users.getLast().send("SUB down 1");
+            users.getLast().flush();
+        }
+
+        push(tenant.managed(tenant.target, new SigningKey(pair(KeyType.ACCOUNT).publicKey(), null)));
+        backend.publish("down", "", "");
+        for (int i = 0; i < users.size(); i += 2) {
+            users.get(i).publish("up", "", "");
+        }
+
+        for (int i = 1; i < users.size(); i += 2) {
+            assertThat(users.get(i).next()).isEqualTo(VIOLATION);
+        }
+        await(() -> account(tenant.target).connectionCount() == 1);
+        assertThat(backend.isQuiet()).isTrue();
+    }
+
+    @Test
     void usersStayWhenTheServiceLosesItsRightAndNewOnesAreRefused() throws Exception {
         TestingWire client = admitted();
 
@@ -141,7 +261,7 @@ class ManagedLoginsTest {
 
         assertThat(service.wire.next()).isEqualTo(VIOLATION);
         await(() -> !account(tenant.home).hasInterest(Callouts.SUBJECT));
-        assertThat(kept(tenant.connect(node.port(), TOKEN)).next()).isEqualTo(VIOLATION);
+        assertThat(kept(tenant.connect(node.port(), TOKEN)).next()).isEqualTo(TestingService.UNAVAILABLE);
         assertThat(refusals(tenant.target)).startsWith("No auth callout service is listening");
         client.flush();
     }
@@ -224,6 +344,19 @@ class ManagedLoginsTest {
                 .rateLimiter()
                 .connect("", RateLimits.NONE, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
         assertThat(login(tenant::admit).next()).contains("Connect Rate Exceeded");
+    }
+
+    private static UserClaims eve(String issuerAccount, UserLimits limits) {
+        return UserClaims.of(pair(KeyType.USER).publicKey(), "eve", issuerAccount, limits, List.of());
+    }
+
+    private String signed(UserClaims user) {
+        return encode(user, tenant.targetKey);
+    }
+
+    private void assertCause(String jwt, String cause) throws Exception {
+        assertThat(kept(dial(node.port(), jwt, tenant.sentinelUser)).next()).isEqualTo(VIOLATION);
+        assertThat(refusals(tenant.target)).contains(cause);
     }
 
     private AccountClaimsBuilder denying(String subject) {

@@ -161,6 +161,19 @@ class OperatorCalloutWireTest {
     }
 
     @Test
+    void anAnswerWithoutLimitsLimitsNothingUnlikeOnNatsServer() throws Exception {
+        try (TestingWire client = login(r -> r.admit(home, target, r.user("bob", "", 0), UserLimits.SCOPED, ""))) {
+            if (side == TestingSide.REFERENCE) {
+                assertThat(client.next()).contains("maximum subscriptions exceeded");
+                return;
+            }
+            client.send("SUB echo 1");
+            client.publish("echo", "", "hello");
+            assertThat(client.message().payload()).isEqualTo("hello");
+        }
+    }
+
+    @Test
     void aScopedKeyOfTheTargetGivesItsPermissions() throws Exception {
         try (TestingWire client = login(signedBy(SCOPED, target))) {
             assertThat(whoIs(client).at("/permissions/publish/allow").toString())

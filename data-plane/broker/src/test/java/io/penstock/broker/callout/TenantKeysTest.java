@@ -175,9 +175,22 @@ class TenantKeysTest {
     }
 
     @Test
+    void aLongJwtStaysOutOfASharedRequestsHeader() throws Exception {
+        push(neighbour().exports(List.of(Export.of("ask", "ask", ShareKind.SERVICE))));
+        push(tenant(new SigningKey.Scope("all", UserLimits.UNLIMITED, ""))
+                .imports(List.of(
+                        new Import("ask", "ask", other.publicKey(), "", "", "", ShareKind.SERVICE, true, false))));
+        TestingWire service = subscribed(neighbourUser(), "ask");
+
+        admitted(named("a", numbered("group:" + "x".repeat(32), 200))).publish("ask", "reply", "");
+
+        assertThat(service.message().headers()).contains("issuer_key").doesNotContain("\"jwt\"");
+    }
+
+    @Test
     void aKeyOpensNoOtherAccount() throws Exception {
         for (NKeyPair target : List.of(other, operator.system)) {
-            assertRefused(TestingOperator.user(user, target, unscoped, UserLimits.UNLIMITED), "no signing key");
+            assertRefused(TestingOperator.user(user, target, unscoped, UserLimits.UNLIMITED), "wrong issuer_account");
         }
     }
 
@@ -242,6 +255,19 @@ class TenantKeysTest {
             assertRefused(named(value, List.of()), "{{name()}}");
         }
         assertRefused(TestingOperator.user(user, account, scoped, allowing(List.of(">"))), "of its own");
+    }
+
+    @Test
+    void aMailAddressIsOneTokenThatNoOtherValueGives() throws Exception {
+        TestingWire wire = subscribed(admitted(named("a.b@c.co", List.of("id:a@b.co"))), "users.a@b//co.>");
+        subscribed(wire, "names.a//b@c//co");
+        for (String pattern : List.of("users.a@b//co//uk.>", "users.a@b.co.>")) {
+            wire.send("SUB " + pattern + " 2");
+            assertThat(wire.next()).contains(DENIED);
+        }
+        for (String name : List.of("a@b//co", "a/.b@c", "a@b.*", "a@b.>")) {
+            assertRefused(named(name, List.of()), "{{name()}}");
+        }
     }
 
     @Test
@@ -361,7 +387,12 @@ class TenantKeysTest {
         system = kept(operator.dialSystem(two.port()));
         revision = Math.max(revision, now() + 1);
         push(tenant());
-        assertThat(service.next()).contains(DENIED, AUTH);
+        await(() -> in(two).connections().stream()
+                .noneMatch(one -> one.permissions().answersCallouts()));
+        InternalClient broker = in(two).internalClient(ConnectionKind.SYSTEM);
+        broker.publish(AUTH, null, new byte[0], new byte[0]);
+        broker.flush();
+        assertThat(service.isQuiet()).isTrue();
     }
 
     @Test

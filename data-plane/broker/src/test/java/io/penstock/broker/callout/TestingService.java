@@ -22,6 +22,7 @@ import java.util.Map;
 /** A callout service whose every answer a test writes. */
 final class TestingService implements AutoCloseable {
     static final String VIOLATION = "-ERR 'Authorization Violation'";
+    static final String UNAVAILABLE = "-ERR 'Auth Callout Unavailable'";
     static final ObjectMapper JSON = new ObjectMapper();
     static final CurveKey XKEY = new CurveKey("0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII));
 

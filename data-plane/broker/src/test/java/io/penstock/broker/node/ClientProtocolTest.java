@@ -261,9 +261,17 @@ class ClientProtocolTest {
     }
 
     @Test
+    void takesAConnectOf16KiBButNoOtherLongLine() throws Exception {
+        try (RawClient client = server.open()) {
+            client.send("CONNECT {\"x\":\"" + "a".repeat(16 * 1024 - 8) + "\"}\r\nSUB " + "a".repeat(5000));
+            assertThat(client.untilClosed()).isEqualTo("+OK\r\n-ERR 'maximum control line exceeded'\r\n");
+        }
+    }
+
+    @Test
     void endsControlLinesThatAreTooLong() throws Exception {
         try (RawClient client = server.open()) {
-            client.send("CONNECT {\"x\":\"" + "a".repeat(5000));
+            client.send("CONNECT {\"x\":\"" + "a".repeat(16 * 1024));
             assertThat(client.untilClosed()).isEqualTo("-ERR 'maximum control line exceeded'\r\n");
         }
     }

@@ -4,12 +4,14 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The tenant-held keys of the loaded accounts. It only decides who is told of a refused login. Thread-safe. */
 public final class TenantKeyIndex {
-    private final Map<String, String> accountByKey = new HashMap<>();
+    private final Map<String, Set<String>> accountsByKey = new HashMap<>();
 
     /** An account stays here after its last key is removed, so that it still sees the refusals of that key's users. */
     private final Map<String, List<String>> keysByAccount = new HashMap<>();
@@ -22,12 +24,18 @@ public final class TenantKeyIndex {
         if (!keys.isEmpty() || usesTenantKeys(account.subject())) {
             remove(account.subject());
             keysByAccount.put(account.subject(), keys);
-            keys.forEach(key -> accountByKey.putIfAbsent(key, account.subject()));
+            keys.forEach(key ->
+                    accountsByKey.computeIfAbsent(key, _ -> new HashSet<>()).add(account.subject()));
         }
     }
 
     public synchronized void remove(String account) {
-        keysByAccount.getOrDefault(account, List.of()).forEach(key -> accountByKey.remove(key, account));
+        for (String key : keysByAccount.getOrDefault(account, List.of())) {
+            accountsByKey.computeIfPresent(key, (_, accounts) -> {
+                accounts.remove(account);
+                return accounts.isEmpty() ? null : accounts;
+            });
+        }
         keysByAccount.remove(account);
     }
 
@@ -35,8 +43,7 @@ public final class TenantKeyIndex {
         return keysByAccount.containsKey(account);
     }
 
-    /** Returns an empty string for an unknown key. */
-    public synchronized String accountOf(String key) {
-        return accountByKey.getOrDefault(key, "");
+    public synchronized List<String> accountsOf(String key) {
+        return List.copyOf(accountsByKey.getOrDefault(key, Set.of()));
     }
 }

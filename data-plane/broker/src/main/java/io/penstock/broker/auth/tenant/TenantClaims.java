@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Checks a user JWT of a tenant-held key, which no service has validated. Pure. */
 public final class TenantClaims {
     public static final int MAX_NAME_CHARS = 256;
-    public static final int MAX_TAGS = 64;
+    public static final int MAX_TAGS = 512;
     public static final int MAX_TAG_CHARS = 256;
 
     /** Entries of each of the four permission lists. */
@@ -39,6 +39,13 @@ public final class TenantClaims {
     /** Why the user is refused, worded to follow "user KEY". */
     public static Optional<String> fault(UserClaims user, AccountClaims account, Instant now) {
         return Optional.ofNullable(sizeFault(user)).or(() -> Optional.ofNullable(identityFault(user, account, now)));
+    }
+
+    /** Whether a JWT is dated ahead, and so may have been signed before the account revoked all users. */
+    public static boolean mayPredateRevocation(UserClaims user, AccountClaims account, Instant now) {
+        long issuedAt = user.registered().issuedAt();
+        return issuedAt > now.getEpochSecond()
+                && account.isRevoked(user.subject(), issuedAt - MAX_CLOCK_LEAD.toSeconds());
     }
 
     private static String sizeFault(UserClaims user) {
