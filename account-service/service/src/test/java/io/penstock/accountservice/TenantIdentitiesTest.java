@@ -208,6 +208,25 @@ class TenantIdentitiesTest {
     }
 
     @Test
+    void newerClaimsKeepADeletedCalloutAndARemovedTargetOutOfAnOlderDatabase() {
+        AccountClaims deleted = claims();
+        String kept =
+                ok(api.put(account + "_a", Wishes.account(1, "a", "active"))).text("public_key");
+        ok(api.put(account + "_b", Wishes.account(1, "b", "active")));
+        ok(putCallout(List.of(id + "_a")));
+        ok(api.put(account, Wishes.account(2, "acme", "suspended")));
+        AccountClaims narrowedAndSuspended = claims();
+        ok(api.put(account, Wishes.account(3, "acme", "active")));
+        ok(putCallout(List.of(id + "_a", id + "_b")));
+
+        adopt(narrowedAndSuspended);
+        assertThat(claims().authorization().allowedAccounts()).containsExactly(kept);
+        adopt(deleted);
+        assertThat(claims().authorization().isEnabled()).isFalse();
+        assertThat(api.get(callout).status()).isEqualTo(404);
+    }
+
+    @Test
     void onlyManagementConnectsDuringARestoreOrASuspension() {
         ok(register("own", key.publicKey(), true));
         ok(putCallout(List.of()));

@@ -4,6 +4,8 @@ import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.CalloutEntity;
+import io.penstock.accountservice.store.Callouts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.KeyState;
@@ -12,6 +14,7 @@ import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.ExternalAuthorization;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.SigningKey;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -38,6 +42,7 @@ public class NewerClaims {
 
     private final Accounts accounts;
     private final Groups groups;
+    private final Callouts callouts;
     private final Revocations revocations;
     private final RevocationService revocationService;
     private final RevocationJournal journal;
@@ -47,6 +52,7 @@ public class NewerClaims {
     NewerClaims(
             Accounts accounts,
             Groups groups,
+            Callouts callouts,
             Revocations revocations,
             RevocationService revocationService,
             RevocationJournal journal,
@@ -54,6 +60,7 @@ public class NewerClaims {
             AuditLog audit) {
         this.accounts = accounts;
         this.groups = groups;
+        this.callouts = callouts;
         this.revocations = revocations;
         this.revocationService = revocationService;
         this.journal = journal;
@@ -61,7 +68,7 @@ public class NewerClaims {
         this.audit = audit;
     }
 
-    /** Takes the revocations and the removals of keys from a node's token, if it is the operator's and is newer. */
+    /** Takes the revocations and the removals of keys, callouts and their targets from a node's token, if it is the operator's and is newer. */
     public void adopt(String accountId, String jwt) {
         AccountClaims held;
         try {
@@ -91,6 +98,7 @@ public class NewerClaims {
         });
         List<String> removed = new ArrayList<>(removeKeysMissingFrom(held, account));
         removed.addAll(removeTenantKeysMissingFrom(held, account));
+        narrowCallout(held, account);
         // The next token must be newer than the nodes', or they would not take it.
         account.jwtIat = issuedAt;
         account.revision++;
@@ -103,6 +111,28 @@ public class NewerClaims {
                 "account %s: the nodes have newer claims than the database, as after a restore; took %d revocations and %d removed keys from them",
                 account.accountId, restored.size(), removed.size());
         return restored;
+    }
+
+    /** Claims keep their callout during a suspension or a restore, so what they lack was removed by the tenant. */
+    private void narrowCallout(AccountClaims held, AccountEntity account) {
+        CalloutEntity callout = callouts.findById(account.accountId);
+        ExternalAuthorization own =
+                StoredTokens.account(account.jwt, account.accountId).authorization();
+        if (callout == null || !own.isEnabled()) {
+            return;
+        }
+        if (!held.authorization().isEnabled()) {
+            callouts.delete(callout);
+            audit.append(Statement.SELF, "auth_callout.removed", account.accountId, Map.of("reason", REASON));
+            return;
+        }
+        Set<String> gone = new HashSet<>(own.allowedAccounts());
+        held.authorization().allowedAccounts().forEach(gone::remove);
+        callout.targetAccountIds = Stream.of(callout.targetAccountIds.split(",", -1))
+                .flatMap(id -> accounts.findByIdOptional(id).stream())
+                .filter(target -> !gone.contains(target.publicKey))
+                .map(target -> target.accountId)
+                .collect(Collectors.joining(","));
     }
 
     private List<String> removeKeysMissingFrom(AccountClaims held, AccountEntity account) {
