@@ -4394,7 +4394,7 @@ export interface paths {
         head?: never;
         /**
          * Change a signing-key group
-         * @description A changed template closes the connections of the group's users; clients reconnect with the new rights.
+         * @description A changed template reaches connected clients within seconds. No credential has to be issued again.
          */
         patch: operations["updateSigningKeyGroup"];
         trace?: never;
@@ -9599,17 +9599,17 @@ export interface components {
         };
         Preset: {
             /**
-             * @description `publish` includes requests and stream acknowledgements. `respond` subscribes and answers each request once. Writing includes reading.
+             * @description `publish` includes requests and stream acknowledgements. `respond` subscribes and answers each request once. Writing includes reading. `inbox` gives each user a private inbox, which replaces the shared `_INBOX.>` of the other presets.
              * @enum {string}
              */
-            kind: "publish" | "subscribe" | "respond" | "consume" | "read_kv" | "write_kv" | "read_objects" | "write_objects";
-            /** @description For `publish`, `subscribe` and `respond`. */
+            kind: "publish" | "subscribe" | "respond" | "consume" | "read_kv" | "write_kv" | "read_objects" | "write_objects" | "inbox";
+            /** @description For `publish`, `subscribe` and `respond`. Optional for `inbox`, whose default is `_INBOX_{{tag(id)}}.>`. */
             subjects?: string[] | null;
             /** @description For `consume`. */
             stream?: string | null;
-            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. */
+            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             consumer?: string | null;
-            /** @description For the KV and object kinds. */
+            /** @description For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             bucket?: string | null;
         };
         PreviewLine: {

@@ -13,11 +13,15 @@ import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
+import io.quarkus.scheduler.Scheduler;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,8 +41,12 @@ import org.junit.jupiter.api.Test;
 class ReconcileTest extends ApiTest {
     private final TestingAccountService accountService = bean(TestingAccountService.class);
 
+    @Inject
+    Scheduler scheduler;
+
     @AfterEach
     void up() {
+        scheduler.resume();
         accountService.down(false);
     }
 
@@ -118,6 +126,7 @@ class ReconcileTest extends ApiTest {
         var topics = List.of(
                 "{{tag(penstock-mqtt-pub)}}", "{{tag(penstock-mqtt-pub-tree)}}", "{{tag(penstock-mqtt-pub-tree)}}.>");
         var devices = Map.of("name", "devices", "template", Map.of("publish", Map.of("allow", topics)));
+        scheduler.pause();
         accountService.down(true);
         String account = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "new"))
                 .text("id");
@@ -126,6 +135,7 @@ class ReconcileTest extends ApiTest {
         String user = api.post(path + "/users", Map.of("name", "lamp", "signing_key_group_id", group))
                 .text("id");
         accountService.down(false);
+        assertThat(accountService.account(account)).isNull();
 
         Answer changed =
                 api.patch("/v1/users/" + user, Map.of("tags", List.of("penstock-mqtt-pub:a")), "If-Match", "*");
@@ -155,11 +165,149 @@ class ReconcileTest extends ApiTest {
         Await.until(Duration.ofSeconds(10), () -> accountService.group(id) == null ? id : null);
     }
 
+    @Test
+    void aCallOnANewAccountDoesNotWaitForTheRetryOfAFailedSync() throws SQLException {
+        Tenant tenant = Tenant.signedUp(base, "retry");
+        String account = createUnsynced(tenant, "/v1/projects/" + tenant.project() + "/accounts");
+        PostgresResource.force("update account set sync_state = 'failed' where id = '" + account + "'");
+        PostgresResource.force(
+                "update sync_task set due_at = now() + interval '1 hour' where account_id = '" + account + "'");
+
+        Answer revoked = tenant.api().post("/v1/accounts/" + account + "/revocations", Map.of("public_key", "*"));
+
+        assertThat(revoked.status()).isEqualTo(201);
+    }
+
+    @Test
+    void anAccountIsSyncingWhileAnyOfItsGroupsIs() {
+        Tenant tenant = withoutWorkers("groupsync");
+        List<Runnable> changes = List.of(
+                () -> allow(tenant, "a"),
+                () -> tenant.api().post(groupPath(tenant) + "/actions/rotate", Map.of()),
+                () -> tenant.api().post(tenant.accountPath() + "/signing-key-groups", Map.of("name", "new")));
+        for (Runnable change : changes) {
+            accountService.duringNextPut(tenant.group(), () -> {
+                change.run();
+                assertThat(syncState(tenant)).isEqualTo("syncing");
+            });
+            sync(tenant);
+            assertThat(syncState(tenant)).isEqualTo("syncing");
+            sync(tenant);
+            assertThat(syncState(tenant)).isEqualTo("synced");
+        }
+    }
+
+    @Test
+    void aSlowSyncDoesNotRecordThePreviousKey() {
+        Tenant tenant = withoutWorkers("slowkey");
+        accountService.duringNextPut(tenant.group(), () -> {
+            tenant.api().post(groupPath(tenant) + "/actions/rotate", Map.of());
+            sync(tenant);
+        });
+
+        sync(tenant);
+
+        assertThat(tenant.api().get(groupPath(tenant)).text("version")).isEqualTo("2");
+    }
+
+    @Test
+    void aSlowSyncDoesNotLeaveThePreviousTemplateInForce() {
+        Tenant tenant = withoutWorkers("slowtemplate");
+        accountService.duringNextPut(tenant.group(), () -> {
+            allow(tenant, "narrow");
+            sync(tenant);
+        });
+
+        sync(tenant);
+        scheduler.resume();
+
+        Await.until(Duration.ofSeconds(60), () -> "synced".equals(syncState(tenant)) ? tenant : null);
+        assertThat(accountService
+                        .group(tenant.group())
+                        .template()
+                        .at("/publish/allow/0")
+                        .asText())
+                .isEqualTo("narrow");
+    }
+
+    @Test
+    void aMistypedTemplateIsRefusedAndADryRunSaysThatClientsStay() {
+        Tenant tenant = Tenant.signedUp(base, "mistyped");
+        Answer refused = allow(tenant, "seen.{{name}}");
+        assertThat(refused.status()).isEqualTo(422);
+        assertThat(refused.body().toString()).contains("template.publish.allow[0]", "{{name()}}", "{{tag(KEY)}}");
+        assertThat(tenant.api()
+                        .patch(
+                                tenant.accountPath(),
+                                Map.of("default_permissions", publishing("{{name}}")),
+                                "If-Match",
+                                "*")
+                        .status())
+                .isEqualTo(422);
+
+        tenant.api().post(tenant.accountPath() + "/users", Map.of("name", "app"));
+        Answer plan = tenant.api()
+                .patch(
+                        groupPath(tenant) + "?dry_run=true",
+                        Map.of("template", publishing("seen.{{name()}}")),
+                        "If-Match",
+                        "*");
+        assertThat(plan.body().toString()).contains("reaches connected clients").doesNotContain("disconnected");
+    }
+
+    @Test
+    void noUserGetsAConnectorsName() throws SQLException {
+        Tenant tenant = Tenant.signedUp(base, "reserved");
+        ApiClient api = tenant.api();
+        var named = Map.of("name", "connector-conn_" + "0".repeat(26));
+        String user = api.post(tenant.accountPath() + "/users", Map.of("name", "connector-shop"))
+                .text("id");
+        Answer created = api.post(tenant.accountPath() + "/users", named);
+        Answer renamed = api.patch("/v1/users/" + user, named, "If-Match", "*");
+        // An earlier release accepted the name.
+        PostgresResource.force("update broker_user set name = '" + named.get("name") + "' where id = '" + user + "'");
+        Answer issued = api.post("/v1/users/" + user + "/actions/issue", Map.of(), "Idempotency-Key", "k");
+
+        assertThat(List.of(created, renamed, issued)).allSatisfy(answer -> {
+            assertThat(answer.status()).isEqualTo(422);
+            assertThat(answer.body().toString()).contains("reserved for connectors");
+        });
+    }
+
+    private Tenant withoutWorkers(String name) {
+        Tenant tenant = Tenant.signedUp(base, name);
+        scheduler.pause();
+        return tenant;
+    }
+
+    private static void sync(Tenant tenant) {
+        bean(Reconciler.class).now(tenant.org(), tenant.account());
+    }
+
+    private static String syncState(Tenant tenant) {
+        return tenant.api().get(tenant.accountPath()).text("sync.state");
+    }
+
+    private static String groupPath(Tenant tenant) {
+        return "/v1/signing-key-groups/" + tenant.group();
+    }
+
+    private static Answer allow(Tenant tenant, String subject) {
+        return tenant.api().patch(groupPath(tenant), Map.of("template", publishing(subject)), "If-Match", "*");
+    }
+
+    private static Map<String, ?> publishing(String subject) {
+        return Map.of("publish", Map.of("allow", List.of(subject)));
+    }
+
     private String createUnsynced(Tenant tenant, String collection) {
+        scheduler.pause();
         accountService.down(true);
         Answer created = tenant.api().post(collection, Map.of("name", "new"));
         accountService.down(false);
         assertThat(created.status()).isEqualTo(201);
+        assertThat(accountService.account(created.text("id"))).isNull();
+        assertThat(accountService.group(created.text("id"))).isNull();
         return created.text("id");
     }
 

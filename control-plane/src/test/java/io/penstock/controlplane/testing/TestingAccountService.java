@@ -47,6 +47,8 @@ public class TestingAccountService implements AccountService {
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
 
     private final Map<String, GroupSpec> groups = new ConcurrentHashMap<>();
+    private final Map<String, Integer> rotations = new ConcurrentHashMap<>();
+    private final Map<String, Runnable> duringPut = new ConcurrentHashMap<>();
     private final Set<String> issuances = ConcurrentHashMap.newKeySet();
     private final Map<String, IssueCommand> issueCommands = new ConcurrentHashMap<>();
     private final Map<String, List<LedgerEntry>> ledger = new ConcurrentHashMap<>();
@@ -183,8 +185,24 @@ public class TestingAccountService implements AccountService {
         if (spec.publicKey() != null) {
             requireCurrentNodes(accountId);
         }
+        GroupStatus status = status(groupId, spec);
+        Runnable overtaking = duringPut.remove(groupId);
+        if (overtaking != null) {
+            overtaking.run();
+        }
         groups.put(groupId, spec);
-        return new GroupStatus(groupId, spec.publicKey() != null ? spec.publicKey() : key("A", groupId), 1L, "synced");
+        return status;
+    }
+
+    /** Runs once inside the group's next put, after its key is read and before its template is stored. */
+    public void duringNextPut(String groupId, Runnable action) {
+        duringPut.put(groupId, action);
+    }
+
+    private GroupStatus status(String groupId, GroupSpec spec) {
+        int rotated = rotations.getOrDefault(groupId, 0);
+        String key = spec.publicKey() != null ? spec.publicKey() : key("A", "B".repeat(rotated) + groupId);
+        return new GroupStatus(groupId, key, rotated + 1L, "synced");
     }
 
     @Override
@@ -319,7 +337,8 @@ public class TestingAccountService implements AccountService {
     public GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds) {
         reachable();
         requireKnown(groups, groupId);
-        return new GroupStatus(groupId, key("A", "B" + groupId), 2L, "synced");
+        rotations.merge(groupId, 1, Integer::sum);
+        return status(groupId, groups.get(groupId));
     }
 
     @Override

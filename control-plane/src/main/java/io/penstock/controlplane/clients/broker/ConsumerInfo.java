@@ -1,6 +1,7 @@
 package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.web.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -8,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** The broker's info on a consumer. The tree keeps the fields that have no accessor. */
 public record ConsumerInfo(JsonNode json) {
-    private static final Pattern OF_CONNECTOR = Pattern.compile("connector-(conn_[0-9A-Z]{26})(-reset)?");
+    private static final Pattern OF_CONNECTOR = Pattern.compile(Names.CONNECTOR + "(-reset)?");
 
     public JsonNode created() {
         return json.path("created");

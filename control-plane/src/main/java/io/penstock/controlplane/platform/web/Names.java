@@ -16,6 +16,9 @@ public final class Names {
 
     public static final String USER_RULE = "1 to 63 letters, digits and . _ @ -, with a letter or digit at both ends";
 
+    /** A connector's user and consumer. The group is the connector's id. */
+    public static final String CONNECTOR = "connector-(conn_[0-9A-Z]{26})";
+
     /** Streams and consumers; see {@link #isBrokerName}. */
     public static final String BROKER_RULE = "1 to 255 bytes of UTF-8, without white space and without . * > / \\";
 

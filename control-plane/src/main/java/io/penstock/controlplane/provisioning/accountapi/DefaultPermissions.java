@@ -38,8 +38,7 @@ class DefaultPermissions {
             }
         }
         if (reached > 0) {
-            warnings.addFirst(
-                    "Clients of the affected users are disconnected and come back under the new permissions.");
+            warnings.addFirst("The new permissions reach connected clients within seconds.");
         }
         return outcome.affecting(Map.of("users", reached)).warning(warnings.toArray(String[]::new));
     }

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.FirstSync;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -19,7 +20,6 @@ import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
-import io.penstock.controlplane.provisioning.reconcile.Reconciler;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncQueue;
@@ -70,7 +70,7 @@ public class GroupResource {
     private final UserRepository users;
     private final Accounts factory;
     private final AccountService accountService;
-    private final Reconciler reconciler;
+    private final FirstSync firstSync;
     private final CredentialViews views;
     private final TemplateCheck check;
     private final SyncQueue queue;
@@ -87,7 +87,7 @@ public class GroupResource {
             UserRepository users,
             Accounts factory,
             AccountService accountService,
-            Reconciler reconciler,
+            FirstSync firstSync,
             CredentialViews views,
             TemplateCheck check,
             SyncQueue queue,
@@ -104,7 +104,7 @@ public class GroupResource {
         this.users = users;
         this.factory = factory;
         this.accountService = accountService;
-        this.reconciler = reconciler;
+        this.firstSync = firstSync;
         this.views = views;
         this.check = check;
         this.queue = queue;
@@ -220,8 +220,8 @@ public class GroupResource {
     @Endpoint(
             id = "updateSigningKeyGroup",
             summary = "Change a signing-key group",
-            description = "A changed template closes the connections of the group's users; clients reconnect with "
-                    + "the new rights.",
+            description =
+                    "A changed template reaches connected clients within seconds. No credential has to be issued again.",
             dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<CredentialViews.SigningKeyGroup> update(
@@ -236,6 +236,7 @@ public class GroupResource {
             Scope scope, String id, String ifMatch, SigningKeyGroupPatch patch) {
         GroupEntity row = groups.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
+        queue.lock(row.accountId);
         TenantGroups.checkTemplate(row.unscoped, patch.template());
         CredentialViews.SigningKeyGroup before = views.group(row);
         row.name = patch.name() == null ? row.name : patch.name();
@@ -247,22 +248,19 @@ public class GroupResource {
         if (commands.changes(outcome).isEmpty()) {
             return outcome;
         }
-        row.desiredGeneration++;
-        row.syncState = "syncing";
-        row.syncSince = clock.instant();
         row.updatedAt = clock.instant();
         groups.flush();
-        queue.enqueue(scope.orgId(), row.accountId);
+        touch(row);
         outcome = Outcome.changed(before, views.group(row))
                 .audited(
                         "signing_key_group.updated",
                         "/v1/signing-key-groups/" + id,
                         Map.of("name", row.name, "template_changed", patch.template() != null));
-        boolean disconnects =
+        boolean reachesUsers =
                 !before.template().equals(outcome.after().template()) && (row.tenantHeld || before.userCount() > 0);
-        return disconnects
+        return reachesUsers
                 ? outcome.affecting(row.tenantHeld ? Map.of() : Map.of("users", before.userCount()))
-                        .warning("Clients of the group's users are disconnected and come back under the new template.")
+                        .warning("The changed template reaches connected clients within seconds.")
                 : outcome;
     }
 
@@ -284,15 +282,12 @@ public class GroupResource {
                     "You hold this group's key, so the service cannot rotate it. Add a group with a new key, then delete this one.");
         }
         return commands.of(() -> {
-                    // A new group reaches account-service with its first sync.
-                    if (before.publicKey() == null) {
-                        reconciler.now(caller.onResource(id, Scope::orgId), before.accountId());
-                    }
+                    firstSync.awaitGroup(before.accountId(), id);
                     accountService.rotateGroup(
                             caller.reason("signing_key_group.rotate"), before.accountId(), id, overlap.toSeconds());
                     return commands.commit(id, scope -> {
                         GroupEntity row = groups.get(scope, id);
-                        queue.enqueue(scope.orgId(), row.accountId);
+                        touch(row);
                         return Outcome.of(views.group(row))
                                 .audited(
                                         "signing_key_group.rotated",
@@ -341,6 +336,11 @@ public class GroupResource {
                 }))
                 .then(_ -> tenantGroups.afterDeletion(group))
                 .noContent();
+    }
+
+    private void touch(GroupEntity row) {
+        queue.touchGroup(row.orgId, row.accountId, row.id);
+        groups.getEntityManager().refresh(row);
     }
 
     private GroupEntity removable(Scope scope, String id, String ifMatch) {

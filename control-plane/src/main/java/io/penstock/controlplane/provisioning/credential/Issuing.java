@@ -3,6 +3,7 @@ package io.penstock.controlplane.provisioning.credential;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.Issued;
+import io.penstock.controlplane.clients.broker.FirstSync;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
@@ -13,7 +14,6 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.RequestInfo;
-import io.penstock.controlplane.provisioning.reconcile.Reconciler;
 import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
@@ -45,7 +45,7 @@ public class Issuing {
     private final IssuanceRepository issuances;
     private final CredentialViews views;
     private final AccountService accountService;
-    private final Reconciler reconciler;
+    private final FirstSync firstSync;
     private final TopicChanges topicChanges;
     private final Locator locator;
     private final Audit audit;
@@ -60,7 +60,7 @@ public class Issuing {
             IssuanceRepository issuances,
             CredentialViews views,
             AccountService accountService,
-            Reconciler reconciler,
+            FirstSync firstSync,
             TopicChanges topicChanges,
             Locator locator,
             Audit audit,
@@ -75,7 +75,7 @@ public class Issuing {
         this.issuances = issuances;
         this.views = views;
         this.accountService = accountService;
-        this.reconciler = reconciler;
+        this.firstSync = firstSync;
         this.topicChanges = topicChanges;
         this.locator = locator;
         this.audit = audit;
@@ -100,7 +100,7 @@ public class Issuing {
     /** What to issue; all may be null. */
     record Options(String publicKey, Duration ttl, String issueKey) {}
 
-    private record Plan(String orgId, UserEntity user, GroupEntity group, String issuanceId, Result delivered) {}
+    private record Plan(UserEntity user, GroupEntity group, String issuanceId, Result delivered) {}
 
     /** Null for the default of the user. */
     static Duration ttl(String text) {
@@ -141,6 +141,7 @@ public class Issuing {
             // This credential receives the tokens and passwords of everyone who logs in.
             scope.require(Permission.SIGNING_KEYS_WRITE);
         }
+        Users.checkName(user.name);
         if (user.disabled) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The user is disabled. Set disabled to false first.");
         }
@@ -148,7 +149,7 @@ public class Issuing {
                 options.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, options.issueKey());
         if (earlier.isPresent()) {
             Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null);
-            return new Plan(scope.orgId(), user, null, earlier.get().id, delivered);
+            return new Plan(user, null, earlier.get().id, delivered);
         }
         IssuanceEntity row = new IssuanceEntity();
         row.id = ids.next("iss");
@@ -165,7 +166,7 @@ public class Issuing {
         row.issueKey = options.issueKey();
         locator.add(row.id, scope.orgId(), user.accountId);
         issuances.persistAndFlush(row);
-        return new Plan(scope.orgId(), user, groups.get(scope, user.groupId), row.id, null);
+        return new Plan(user, groups.get(scope, user.groupId), row.id, null);
     }
 
     private static String channel(Principal who) {
@@ -181,9 +182,7 @@ public class Issuing {
 
     private Result issue(Principal who, Plan plan, Options options) {
         try {
-            if (plan.group().publicKey == null) {
-                reconciler.now(plan.orgId(), plan.user().accountId);
-            }
+            firstSync.awaitGroup(plan.user().accountId, plan.group().id);
             Issued issued = accountService.issue(
                     new AccountService.Reason(who.userId(), "credential.issue", request.requestId()),
                     plan.user().accountId,

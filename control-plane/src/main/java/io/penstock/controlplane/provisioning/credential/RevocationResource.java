@@ -2,6 +2,7 @@ package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.FirstSync;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -16,8 +17,6 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
-import io.penstock.controlplane.provisioning.reconcile.Reconciler;
-import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.support.problem.ErrorCode;
@@ -57,7 +56,7 @@ public class RevocationResource {
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
     private final AccountService accountService;
-    private final Reconciler reconciler;
+    private final FirstSync firstSync;
     private final Paging paging;
     private final Commands commands;
     private final Clock clock;
@@ -67,7 +66,7 @@ public class RevocationResource {
             AccountRepository accounts,
             IssuanceRepository issuances,
             AccountService accountService,
-            Reconciler reconciler,
+            FirstSync firstSync,
             Paging paging,
             Commands commands,
             Clock clock,
@@ -77,7 +76,7 @@ public class RevocationResource {
         this.accounts = accounts;
         this.issuances = issuances;
         this.accountService = accountService;
-        this.reconciler = reconciler;
+        this.firstSync = firstSync;
         this.paging = paging;
         this.commands = commands;
         this.clock = clock;
@@ -224,10 +223,8 @@ public class RevocationResource {
 
     /** Checks the caller's access, and syncs a new account that account-service may not have yet. */
     private void check(String account) {
-        AccountEntity row = caller.onResource(account, scope -> accounts.get(scope, account));
-        if (row.publicKey == null) {
-            reconciler.now(row.orgId, account);
-        }
+        caller.onResource(account, scope -> accounts.get(scope, account));
+        firstSync.await(account);
     }
 
     private AccountService.Revocation find(String account, String key) {

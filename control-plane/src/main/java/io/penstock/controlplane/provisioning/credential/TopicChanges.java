@@ -2,12 +2,12 @@ package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.DeviceRecord;
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.FirstSync;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
-import io.penstock.controlplane.provisioning.reconcile.Reconciler;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
 import java.time.Clock;
@@ -27,7 +27,7 @@ public class TopicChanges implements DueHandler {
     private final IssuanceRepository issuances;
     private final DeviceGroups groups;
     private final AccountService accountService;
-    private final Reconciler reconciler;
+    private final FirstSync firstSync;
     private final DueTasks due;
     private final Ids ids;
     private final Clock clock;
@@ -38,7 +38,7 @@ public class TopicChanges implements DueHandler {
             IssuanceRepository issuances,
             DeviceGroups groups,
             AccountService accountService,
-            Reconciler reconciler,
+            FirstSync firstSync,
             DueTasks due,
             Ids ids,
             Clock clock) {
@@ -47,7 +47,7 @@ public class TopicChanges implements DueHandler {
         this.issuances = issuances;
         this.groups = groups;
         this.accountService = accountService;
-        this.reconciler = reconciler;
+        this.firstSync = firstSync;
         this.due = due;
         this.ids = ids;
         this.clock = clock;
@@ -78,7 +78,7 @@ public class TopicChanges implements DueHandler {
         if (user == null) {
             return;
         }
-        reconciler.sendAccountIfNew(why, orgId, user.accountId);
+        firstSync.await(user.accountId);
         accountService.putDeviceTopics(
                 why, user.accountId, userId, new AccountService.DeviceTopics(UserTags.read(user.tags), user.version));
         tenancy.runAs(orgId, _ -> {

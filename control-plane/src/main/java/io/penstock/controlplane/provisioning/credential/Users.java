@@ -9,6 +9,7 @@ import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.account.RateLimitsPatch;
@@ -79,6 +80,7 @@ public class Users {
         accounts.get(scope, accountId);
         callouts.requireOff(accountId);
         GroupEntity group = groups.ofAccount(scope, accountId, settings.groupId());
+        checkName(settings.name());
         Issuing.ttl(settings.jwtTtl());
         UserEntity user = new UserEntity();
         user.id = ids.next("usr");
@@ -100,6 +102,14 @@ public class Users {
         return user;
     }
 
+    /** The broker opens connectors' consumers to a user with a connector's name. */
+    static void checkName(String name) {
+        if (name.matches(Names.CONNECTOR)) {
+            throw ProblemException.invalid(
+                    "name", "reserved", "this name is reserved for connectors; give the user another one");
+        }
+    }
+
     /** `raw` tells null, which resets, from absent, which leaves. */
     Outcome<CredentialViews.User> update(
             Scope scope, String id, String ifMatch, ObjectNode raw, CredentialResource.UserPatch patch) {
@@ -109,6 +119,7 @@ public class Users {
         Issuing.ttl(patch.jwtTtl());
         Map<String, Object> changed = new LinkedHashMap<>();
         if (patch.name() != null && !patch.name().equals(row.name)) {
+            checkName(patch.name());
             changed.put("name", Map.of("from", row.name, "to", patch.name()));
             row.name = patch.name();
         }

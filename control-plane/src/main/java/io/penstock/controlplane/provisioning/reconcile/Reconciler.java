@@ -122,11 +122,6 @@ public class Reconciler {
         }
     }
 
-    /** Sends the account now, if account-service may not have it yet. */
-    public void sendAccountIfNew(Reason why, String orgId, String accountId) {
-        known(why, orgId, accountId);
-    }
-
     /** Sends one group now, and throws if account-service refuses it. */
     public void sendGroup(Reason why, GroupEntity group) {
         push(why, group, views.defaultPermissions(known(why, group.orgId, group.accountId)));
@@ -181,12 +176,14 @@ public class Reconciler {
             finish(task, reconcile(task.orgId(), task.accountId()));
         } catch (RuntimeException failed) {
             LOG.warnf("account %s is not in sync: %s", task.accountId(), failed.toString());
-            tenancy.runAs(
-                    task.orgId(),
-                    scope -> accounts.update(
-                            "syncState = 'failed', syncError = ?1 where id = ?2",
-                            "account-service could not be reached or refused",
-                            task.accountId()));
+            tenancy.runAs(task.orgId(), _ -> {
+                accounts.update(
+                        "syncState = 'failed', syncError = ?1 where id = ?2",
+                        "account-service could not be reached or refused",
+                        task.accountId());
+                queue.keep(task.accountId());
+                return null;
+            });
             tenancy.worker(() -> {
                 queue.again(task, RETRY.pause(task.attempts()), true);
                 return null;
@@ -203,11 +200,35 @@ public class Reconciler {
                     spec(account),
                     callouts.stored(accountId).isPresent());
         });
-        Reason why = new Reason("system:reconciler", "account.reconcile", ids.next("req"));
-        AccountEntity account = desired.account();
-        if ("deleting".equals(account.state)) {
+        if ("deleting".equals(desired.account().state)) {
             return true;
         }
+        try {
+            return send(orgId, accountId, desired);
+        } catch (RuntimeException failed) {
+            tenancy.runAs(orgId, _ -> resyncIfOutdated(desired));
+            throw failed;
+        }
+    }
+
+    /**
+     * Groups are sent without a generation, so a slow round can overwrite what a later one has sent, after that one has finished
+     * the task. A round that sent an outdated state therefore queues another. Returns whether it did.
+     */
+    private boolean resyncIfOutdated(Desired sent) {
+        AccountEntity account = sent.account();
+        String newer = "id = ?1 and desiredGeneration > ?2";
+        boolean outdated = accounts.count(newer, account.id, account.desiredGeneration) > 0
+                || sent.groups().stream().anyMatch(group -> groups.count(newer, group.id, group.desiredGeneration) > 0);
+        if (outdated) {
+            queue.resync(account.orgId, account.id);
+        }
+        return outdated;
+    }
+
+    private boolean send(String orgId, String accountId, Desired desired) {
+        Reason why = new Reason("system:reconciler", "account.reconcile", ids.next("req"));
+        AccountEntity account = desired.account();
         AccountStatus status = accountService.putAccount(
                 why, accountId, desired.spec(), !desired.groups().isEmpty());
         List<Optional<GroupStatus>> groupStates = desired.groups().stream()
@@ -302,31 +323,34 @@ public class Reconciler {
             if (synced) {
                 accounts.update("observedGeneration = ?1 where id = ?2 and observedGeneration < ?1", generation, id);
             }
+            for (int i = 0; i < groupStates.size(); i++) {
+                GroupEntity group = desired.groups().get(i);
+                groupStates.get(i).ifPresent(state -> observe(group, state, synced));
+            }
+            boolean outdated = resyncIfOutdated(desired);
+            boolean settled = synced && !outdated && groups.count("accountId = ?1 and syncState = 'syncing'", id) == 0;
             accounts.update(
                     "syncState = ?1, syncSince = ?2 where id = ?3 and desiredGeneration = ?4 and syncState <> ?1",
-                    synced ? "synced" : "failed".equals(status.syncState()) ? "failed" : "syncing",
+                    settled ? "synced" : "failed".equals(status.syncState()) ? "failed" : "syncing",
                     clock.instant(),
                     id,
                     generation);
-            boolean settled = synced && accounts.count("id = ?1 and desiredGeneration = ?2", id, generation) == 1;
-            for (int i = 0; i < groupStates.size(); i++) {
-                GroupEntity group = desired.groups().get(i);
-                settled &= groupStates
-                        .get(i)
-                        .map(state -> observe(group, state, synced))
-                        .orElse(true);
+            if (!settled) {
+                queue.keep(id);
             }
             return settled;
         });
     }
 
-    private boolean observe(GroupEntity wanted, GroupStatus status, boolean synced) {
+    private void observe(GroupEntity wanted, GroupStatus status, boolean synced) {
         long generation = wanted.desiredGeneration;
+        // A rotation raises the generation, so an earlier round cannot bring back the previous key.
         groups.update(
-                "publicKey = ?1, keyVersion = ?2, syncError = null where id = ?3",
+                "publicKey = ?1, keyVersion = ?2, syncError = null where id = ?3 and (desiredGeneration = ?4 or keyVersion is null)",
                 status.publicKey(),
                 status.version(),
-                wanted.id);
+                wanted.id,
+                generation);
         if (synced) {
             groups.update("observedGeneration = ?1 where id = ?2 and observedGeneration < ?1", generation, wanted.id);
         }
@@ -336,6 +360,5 @@ public class Reconciler {
                 clock.instant(),
                 wanted.id,
                 generation);
-        return synced && groups.count("id = ?1 and desiredGeneration > ?2", wanted.id, generation) == 0;
     }
 }

@@ -6,6 +6,7 @@ import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncQueue;
+import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * Works off the queue of accounts to reconcile. Half of the workers take the newest task, so that a tenant's change does not wait
@@ -30,6 +32,7 @@ class SyncWorkers implements FirstSync {
     private final Tenancy tenancy;
     private final SyncQueue queue;
     private final AccountRepository accounts;
+    private final GroupRepository groups;
     private final Reconciler reconciler;
     private final Background background;
     private final Map<SyncQueue.Order, Semaphore> free = Map.of(
@@ -44,11 +47,13 @@ class SyncWorkers implements FirstSync {
             Tenancy tenancy,
             SyncQueue queue,
             AccountRepository accounts,
+            GroupRepository groups,
             Reconciler reconciler,
             Background background) {
         this.tenancy = tenancy;
         this.queue = queue;
         this.accounts = accounts;
+        this.groups = groups;
         this.reconciler = reconciler;
         this.background = background;
     }
@@ -99,23 +104,40 @@ class SyncWorkers implements FirstSync {
 
     @Override
     public boolean await(String accountId) {
+        return syncUntil(accountId, account -> account.observedGeneration > 0);
+    }
+
+    @Override
+    public void awaitGroup(String accountId, String groupId) {
+        syncUntil(accountId, _ -> groups.count("id = ?1 and keyVersion is null", groupId) == 0);
+    }
+
+    /** Returns whether account-service has the account. {@code arrived} runs in a transaction. */
+    private boolean syncUntil(String accountId, Predicate<AccountEntity> arrived) {
         Optional<String> org = tenancy.worker(() -> queue.organizationOf(accountId));
         if (org.isEmpty()) {
             return true;
         }
         long deadline = System.nanoTime() + MAX_FIRST_WAIT.toNanos();
+        boolean tried = false;
         while (true) {
-            AccountEntity account = tenancy.runAs(org.get(), _ -> accounts.findById(accountId));
-            if (account == null || account.observedGeneration > 0 || "deleting".equals(account.state)) {
+            AccountEntity waiting = tenancy.runAs(
+                    org.get(),
+                    _ -> accounts.findByIdOptional(accountId)
+                            .filter(account -> !"deleting".equals(account.state) && !arrived.test(account))
+                            .orElse(null));
+            if (waiting == null) {
                 return true;
             }
-            if ("failed".equals(account.syncState)
-                    || System.nanoTime() - deadline > 0
-                    || Thread.currentThread().isInterrupted()) {
-                return account.publicKey != null;
+            boolean stuck = "failed".equals(waiting.syncState) || System.nanoTime() - deadline > 0;
+            if ((stuck && tried) || Thread.currentThread().isInterrupted()) {
+                return waiting.publicKey != null;
             }
-            tenancy.worker(() -> queue.take(accountId))
-                    .ifPresentOrElse(this::work, () -> LockSupport.parkNanos(POLL.toNanos()));
+            // An outage may be over long before its task is due again.
+            Optional<SyncQueue.Task> task =
+                    tenancy.worker(() -> stuck ? queue.takeOver(accountId) : queue.take(accountId));
+            task.ifPresentOrElse(reconciler::work, () -> LockSupport.parkNanos(POLL.toNanos()));
+            tried |= task.isPresent();
         }
     }
 }

@@ -127,8 +127,8 @@ public class Accounts {
         group.createdAt = now;
         group.updatedAt = now;
         locator.add(id, scope.orgId(), accountId);
+        queue.resync(scope.orgId(), accountId);
         groups.persistAndFlush(group);
-        queue.enqueue(scope.orgId(), accountId);
         audit.success(scope, "signing_key_group.created", "/v1/signing-key-groups/" + id, group.auditDetails());
         return group;
     }

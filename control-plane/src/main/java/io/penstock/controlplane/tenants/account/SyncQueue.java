@@ -24,8 +24,7 @@ public class SyncQueue {
     /** A task to work on. `dueAt` tells whether another change came meanwhile. */
     public record Task(String accountId, String orgId, int attempts, Instant dueAt) {}
 
-    /** In the transaction of the change. */
-    public void enqueue(String orgId, String accountId) {
+    private void enqueue(String orgId, String accountId) {
         sql.update(
                 "insert into sync_task (account_id, org_id, attempts, due_at) values (?1, ?2, 0, ?3)"
                         + " on conflict (account_id) do update set attempts = 0, due_at = excluded.due_at",
@@ -49,6 +48,37 @@ public class SyncQueue {
         return generation;
     }
 
+    /** Queues the account and shows it as syncing, within its present generation. */
+    public void resync(String orgId, String accountId) {
+        sql.update(
+                "update account set sync_state = 'syncing', sync_since = ?2 where id = ?1", accountId, clock.instant());
+        enqueue(orgId, accountId);
+    }
+
+    /** Queues the account unless it has a task. A round that ends unsettled calls it, as an overlapping one may have removed the task. */
+    public void keep(String accountId) {
+        sql.update(
+                "insert into sync_task (account_id, org_id, attempts, due_at) select id, org_id, 0, ?2 from account"
+                        + " where id = ?1 on conflict do nothing",
+                accountId,
+                clock.instant());
+    }
+
+    /** As {@link #touch}, for a signing-key group. Its account is syncing for as long as the group is. */
+    public void touchGroup(String orgId, String accountId, String groupId) {
+        resync(orgId, accountId);
+        sql.update(
+                "update signing_key_group set desired_generation = desired_generation + 1, sync_state = 'syncing',"
+                        + " sync_since = ?2 where id = ?1",
+                groupId,
+                clock.instant());
+    }
+
+    /** Call it before changing a group's row. The reconciler locks the account first, and the other order could deadlock. */
+    public void lock(String accountId) {
+        sql.execute("select 1 from account where id = ? for no key update", accountId);
+    }
+
     /** Which of the due tasks is taken. */
     public enum Order {
         OLDEST,
@@ -62,6 +92,12 @@ public class SyncQueue {
     /** This account's task, if it is due and no worker has it. */
     public Optional<Task> take(String accountId) {
         return lease("and account_id = ?3", accountId);
+    }
+
+    /** This account's task, even if it is not due or a worker has it. */
+    public Optional<Task> takeOver(String accountId) {
+        sql.update("update sync_task set due_at = ?2 where account_id = ?1", accountId, Instant.EPOCH);
+        return take(accountId);
     }
 
     private Optional<Task> lease(String choice, String accountId) {

@@ -7,9 +7,11 @@ import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.time.Instant;
 import java.util.Map;
+import org.hibernate.annotations.DynamicUpdate;
 
 /** A signing-key group: a template of rights and, in account-service, the keys that sign under it. */
 @Entity
+@DynamicUpdate
 @Table(name = "signing_key_group")
 public class GroupEntity extends TenantEntity {
     @Column(updatable = false)

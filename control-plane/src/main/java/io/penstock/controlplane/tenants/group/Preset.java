@@ -11,19 +11,24 @@ import java.util.List;
 public record Preset(
         @Doc(
                 value = "`publish` includes requests and stream acknowledgements. `respond` subscribes and "
-                        + "answers each request once. Writing includes reading.",
+                        + "answers each request once. Writing includes reading. `inbox` gives each user a private inbox, "
+                        + "which replaces the shared `_INBOX.>` of the other presets.",
                 required = true)
         Kind kind,
 
-        @Nullable @Doc("For `publish`, `subscribe` and `respond`.")
+        @Nullable
+        @Doc("For `publish`, `subscribe` and `respond`. Optional for `inbox`, whose default is `_INBOX_{{tag(id)}}.>`.")
         List<String> subjects,
 
         @Nullable @Doc("For `consume`.") String stream,
 
-        @Nullable @Doc("For `consume`. Without it, users may also create and delete consumers of the stream.")
+        @Nullable
+        @Doc(
+                "For `consume`. Without it, users may also create and delete consumers of the stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
         String consumer,
 
-        @Nullable @Doc("For the KV and object kinds.") String bucket) {
+        @Nullable @Doc("For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
+        String bucket) {
     /** What the preset allows. */
     public enum Kind {
         @JsonProperty("publish")
@@ -41,14 +46,16 @@ public record Preset(
         @JsonProperty("read_objects")
         READ_OBJECTS,
         @JsonProperty("write_objects")
-        WRITE_OBJECTS;
+        WRITE_OBJECTS,
+        @JsonProperty("inbox")
+        INBOX;
 
         boolean takesSubjects() {
             return this == PUBLISH || this == SUBSCRIBE || this == RESPOND;
         }
 
         boolean takesBucket() {
-            return !takesSubjects() && this != CONSUME;
+            return !takesSubjects() && this != CONSUME && this != INBOX;
         }
     }
 }

@@ -5,11 +5,15 @@ import io.penstock.support.problem.ProblemException.InvalidParameter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Finds what is wrong with a template's presets. */
 final class PresetCheck {
     static final int MAX_PRESETS = 32;
     private static final String NAME_RULE = "a name is needed: " + Names.BROKER_RULE + " and without {{";
+    private static final String ID_RULE = ", except in {{tag(KEY)}} or {{subject()}}";
+    private static final Pattern USER_ID = Pattern.compile(TemplateFunctions.USER_ID);
+    private static final Pattern OWN_INBOX = Pattern.compile("_INBOX_[\\w-]*" + TemplateFunctions.USER_ID + "\\.>");
 
     private final List<InvalidParameter> wrong = new ArrayList<>();
 
@@ -34,22 +38,42 @@ final class PresetCheck {
         }
         Preset.Kind kind = preset.kind();
         boolean consumes = kind == Preset.Kind.CONSUME;
-        field(
-                at + ".subjects",
-                preset.subjects(),
-                kind.takesSubjects(),
-                subjects -> areSubjects(subjects, kind),
-                "at least one subject is needed, and each must be valid");
+        subjects(at + ".subjects", preset);
         field(at + ".stream", preset.stream(), consumes, PresetCheck::isName, NAME_RULE);
         if (preset.consumer() != null) {
-            field(at + ".consumer", preset.consumer(), consumes, PresetCheck::isName, NAME_RULE);
+            field(at + ".consumer", preset.consumer(), consumes, name -> isName(filledIn(name)), NAME_RULE + ID_RULE);
         }
         field(
                 at + ".bucket",
                 preset.bucket(),
                 kind.takesBucket(),
-                bucket -> bucket.matches(Names.BUCKET),
-                "a bucket's name is needed: letters, digits, _ and -");
+                bucket -> filledIn(bucket).matches(Names.BUCKET),
+                "a bucket's name is needed: letters, digits, _, -, {{tag(KEY)}} and {{subject()}}");
+    }
+
+    private void subjects(String field, Preset preset) {
+        if (preset.kind() != Preset.Kind.INBOX) {
+            field(
+                    field,
+                    preset.subjects(),
+                    preset.kind().takesSubjects(),
+                    subjects -> areSubjects(subjects, preset.kind()),
+                    "at least one subject is needed, and each must be valid");
+            TemplateCheck.functions(field, preset.subjects(), wrong);
+        } else if (preset.subjects() != null) {
+            field(
+                    field,
+                    preset.subjects(),
+                    true,
+                    subjects -> areSubjects(subjects, preset.kind())
+                            && subjects.stream().allMatch(OWN_INBOX.asMatchPredicate()),
+                    "an inbox must differ for each user: _INBOX_{{tag(KEY)}}.> or _INBOX_{{subject()}}.>");
+        }
+    }
+
+    /** Letters stand in for each function. They keep its length, so that the limit on a name bounds the text too. */
+    private static String filledIn(String name) {
+        return USER_ID.matcher(name).replaceAll(call -> "x".repeat(call.group().length()));
     }
 
     private <T> void field(String field, T value, boolean used, Predicate<T> valid, String rule) {

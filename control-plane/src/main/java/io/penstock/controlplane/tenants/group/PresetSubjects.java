@@ -1,11 +1,15 @@
 package io.penstock.controlplane.tenants.group;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The subjects that NATS clients use for what a preset allows. */
 final class PresetSubjects {
-    static final String INBOX = "_INBOX.>";
+    private static final String SHARED_INBOX = "_INBOX.>";
+
+    /** It lies outside the shared inbox, so other groups cannot read it and no id can name a connector's inbox. */
+    private static final String OWN_INBOX = "_INBOX_{{tag(id)}}.>";
+
     private static final String API = "$JS.API.";
 
     /** Where a service of the clients' "micro" framework is discovered. */
@@ -30,28 +34,29 @@ final class PresetSubjects {
         String objects = "OBJ_" + preset.bucket();
         return switch (preset.kind()) {
             case PUBLISH -> preset.subjects();
-            case SUBSCRIBE, RESPOND -> List.of();
+            case SUBSCRIBE, RESPOND, INBOX -> List.of();
             case CONSUME ->
                 preset.consumer() == null ? anyConsumer(preset.stream()) : consumer(preset.stream(), preset.consumer());
             case READ_KV -> readBucket(kv);
-            case WRITE_KV -> with(readBucket(kv), "$KV." + preset.bucket() + ".>");
+            case WRITE_KV -> with(useBucket(kv), "$KV." + preset.bucket() + ".>");
             case READ_OBJECTS -> readBucket(objects);
             // Replacing or deleting an object purges its chunks.
             case WRITE_OBJECTS ->
-                with(readBucket(objects), "$O." + preset.bucket() + ".>", API + "STREAM.PURGE." + objects);
+                with(useBucket(objects), "$O." + preset.bucket() + ".>", API + "STREAM.PURGE." + objects);
         };
     }
 
-    static List<String> subscribe(Preset preset) {
+    static List<String> subscribe(Preset preset, boolean ownInbox) {
         return switch (preset.kind()) {
             case SUBSCRIBE -> preset.subjects();
             case RESPOND -> with(preset.subjects(), DISCOVERY);
-            default -> List.of(INBOX);
+            case INBOX -> preset.subjects() == null ? List.of(OWN_INBOX) : preset.subjects();
+            default -> ownInbox ? List.of() : List.of(SHARED_INBOX);
         };
     }
 
-    /** Acks and flow control have a short form and one with domain and account. The token counts keep the two apart. */
-    private static List<String> consumer(String stream, String consumer) {
+    /** Flow control and acks have a short form and one with domain and account. The token counts keep the two apart. */
+    private static List<String> receive(String stream, String consumer) {
         String both = stream + "." + consumer;
         return List.of(
                 API + "INFO",
@@ -60,19 +65,31 @@ final class PresetSubjects {
                 API + "STREAM.INFO." + stream,
                 API + "CONSUMER.INFO." + both,
                 API + "CONSUMER.MSG.NEXT." + both,
-                "$JS.ACK." + both + ".*.*.*.*.*",
-                "$JS.ACK.*.*." + both + ".*.*.*.*.>",
                 "$JS.FC." + both + ".*",
                 "$JS.FC.*.*." + both + ".*");
     }
 
-    private static List<String> anyConsumer(String stream) {
+    private static List<String> consumer(String stream, String consumer) {
+        String both = stream + "." + consumer;
+        return with(receive(stream, consumer), "$JS.ACK." + both + ".*.*.*.*.*", "$JS.ACK.*.*." + both + ".*.*.*.*.>");
+    }
+
+    /**
+     * Clients give ordered consumers random names, so these subjects must allow any name. Some clients pull from them, and none
+     * acknowledges. Listing is left out, because it would reveal the names of other users' consumers.
+     */
+    private static List<String> orderedConsumers(String stream) {
         return with(
-                consumer(stream, "*"),
+                receive(stream, "*"),
                 API + "CONSUMER.CREATE." + stream,
                 API + "CONSUMER.CREATE." + stream + ".>",
+                API + "CONSUMER.DELETE." + stream + ".*");
+    }
+
+    private static List<String> anyConsumer(String stream) {
+        return with(
+                union(consumer(stream, "*"), orderedConsumers(stream)),
                 API + "CONSUMER.DURABLE.CREATE." + stream + ".*",
-                API + "CONSUMER.DELETE." + stream + ".*",
                 API + "CONSUMER.NAMES." + stream,
                 API + "CONSUMER.LIST." + stream);
     }
@@ -80,15 +97,21 @@ final class PresetSubjects {
     /** Watching, listing and downloading use ordered consumers. */
     private static List<String> readBucket(String stream) {
         return with(
-                anyConsumer(stream),
+                orderedConsumers(stream),
                 API + "DIRECT.GET." + stream,
                 API + "DIRECT.GET." + stream + ".>",
                 API + "STREAM.MSG.GET." + stream);
     }
 
+    private static List<String> useBucket(String stream) {
+        return union(anyConsumer(stream), readBucket(stream));
+    }
+
     private static List<String> with(List<String> subjects, String... more) {
-        List<String> all = new ArrayList<>(subjects);
-        all.addAll(List.of(more));
-        return all;
+        return union(subjects, List.of(more));
+    }
+
+    private static List<String> union(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 }

@@ -103,18 +103,21 @@ public record ScopeTemplate(
         for (Preset preset : own.presets()) {
             publishing.addAll(PresetSubjects.publish(preset));
             domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, name)));
-            subscribing.addAll(PresetSubjects.subscribe(preset));
+            subscribing.addAll(PresetSubjects.subscribe(preset, own.has(Preset.Kind.INBOX)));
         }
         publishing.add(OWN_INFO);
-        boolean responds = own.presets().stream().anyMatch(preset -> preset.kind() == Preset.Kind.RESPOND);
         return own.with(
                 new PermissionSet(
                         new SubjectPermission(
                                 List.copyOf(publishing), own.publish().deny()),
                         new SubjectPermission(
                                 List.copyOf(subscribing), own.subscribe().deny()),
-                        responses == null && responds ? ONE_RESPONSE : responses),
+                        responses == null && own.has(Preset.Kind.RESPOND) ? ONE_RESPONSE : responses),
                 List.of());
+    }
+
+    private boolean has(Preset.Kind kind) {
+        return presets.stream().anyMatch(preset -> preset.kind() == kind);
     }
 
     /** Whether this template has a preset, names any subject or allows responses. */

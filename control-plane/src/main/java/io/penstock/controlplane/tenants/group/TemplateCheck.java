@@ -6,9 +6,11 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
 import jakarta.inject.Singleton;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks a group's template before anything is signed with it. */
@@ -17,7 +19,8 @@ public class TemplateCheck {
     private static final int MOST = 1000;
     private static final Set<String> CONNECTION_TYPES =
             Set.of("STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "MQTT_WS", "IN_PROCESS");
-    private static final Pattern CIDR = Pattern.compile("[0-9a-fA-F.:]{2,45}/\\d{1,3}");
+    private static final Pattern CIDR =
+            Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3}|\\p{XDigit}{0,4}:[\\p{XDigit}.:]{1,44})/(\\d{1,3})");
 
     public void validate(ScopeTemplate template) {
         if (template == null) {
@@ -42,11 +45,7 @@ public class TemplateCheck {
         atLeastUnlimited(at + ".payload_bytes", template.payloadBytes(), wrong);
         atLeastUnlimited(at + ".data_bytes", template.dataBytes(), wrong);
         each(at + ".connection_types", template.connectionTypes(), CONNECTION_TYPES::contains, wrong);
-        each(
-                at + ".source_cidrs",
-                template.sourceCidrs(),
-                cidr -> CIDR.matcher(cidr).matches(),
-                wrong);
+        each(at + ".source_cidrs", template.sourceCidrs(), TemplateCheck::isCidr, wrong);
         if (template.presets() != null) {
             wrong.addAll(PresetCheck.faults(at + ".presets", template.presets()));
         }
@@ -68,8 +67,34 @@ public class TemplateCheck {
 
     private static void permission(String field, ScopeTemplate.SubjectPermission given, List<InvalidParameter> wrong) {
         if (given != null) {
-            each(field + ".allow", given.allow(), TemplateCheck::isPattern, wrong);
-            each(field + ".deny", given.deny(), TemplateCheck::isPattern, wrong);
+            subjects(field + ".allow", given.allow(), wrong);
+            subjects(field + ".deny", given.deny(), wrong);
+        }
+    }
+
+    private static void subjects(String field, List<String> subjects, List<InvalidParameter> wrong) {
+        each(field, subjects, TemplateCheck::isPattern, wrong);
+        functions(field, subjects, wrong);
+    }
+
+    static void functions(String field, List<String> subjects, List<InvalidParameter> wrong) {
+        for (int i = 0; subjects != null && i < subjects.size(); i++) {
+            if (subjects.get(i) != null && TemplateFunctions.isMistyped(subjects.get(i))) {
+                wrong.add(body(field + "[" + i + "]", "function", TemplateFunctions.RULE));
+            }
+        }
+    }
+
+    private static boolean isCidr(String text) {
+        Matcher cidr = CIDR.matcher(text);
+        if (!cidr.matches()) {
+            return false;
+        }
+        try {
+            InetAddress _ = InetAddress.ofLiteral(cidr.group(1));
+            return Integer.parseInt(cidr.group(2)) <= (text.contains(":") ? 128 : 32);
+        } catch (IllegalArgumentException _) {
+            return false;
         }
     }
 

@@ -163,10 +163,21 @@ class NatsBrokerTest {
                 clock,
                 account -> List.of(url),
                 OutgoingTls.of(Optional.empty()),
-                account -> issued.incrementAndGet() > 0);
-        // It is asked before each credential.
+                new TestingFirstSync(issued));
         // A node without accounts has no management connections.
         broker.inboxPrefix = "_INBOX.";
         return broker;
+    }
+
+    /** Counts credentials, because the broker asks it before each. */
+    private record TestingFirstSync(AtomicInteger issued) implements FirstSync {
+        @Override
+        public boolean await(String accountId) {
+            issued.incrementAndGet();
+            return true;
+        }
+
+        @Override
+        public void awaitGroup(String accountId, String groupId) {}
     }
 }

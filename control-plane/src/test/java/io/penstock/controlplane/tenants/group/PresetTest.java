@@ -97,6 +97,58 @@ class PresetTest {
     }
 
     @Test
+    void aReaderCannotChangeItsBucketOrAcknowledgeOrListConsumers() {
+        ScopeTemplate reader = template(
+                new Preset(Kind.READ_KV, null, null, null, "b"), new Preset(Kind.READ_OBJECTS, null, null, null, "b"));
+        for (String stream : List.of("KV_b", "OBJ_b")) {
+            assertThat(List.of("$KV.b.k", "$O.b.M.k", "$JS.ACK.@.c.1.2.3.4.5", "$JS.ACK.hub.HASH.@.c.1.2.3.4.5"))
+                    .noneMatch(subject -> mayPublish(reader, subject.replace("@", stream)));
+            for (String api : List.of("$JS.API.", "$JS.hub.API.")) {
+                assertThat(List.of(
+                                "STREAM.UPDATE.@",
+                                "STREAM.DELETE.@",
+                                "STREAM.PURGE.@",
+                                "STREAM.MSG.DELETE.@",
+                                "CONSUMER.NAMES.@",
+                                "CONSUMER.LIST.@",
+                                "CONSUMER.DURABLE.CREATE.@.c",
+                                "CONSUMER.PAUSE.@.c",
+                                "CONSUMER.RESET.@.c",
+                                "CONSUMER.DELETE.OTHER.c"))
+                        .noneMatch(request -> mayPublish(reader, api + request.replace("@", stream)));
+                assertThat(List.of(
+                                "CONSUMER.CREATE.@",
+                                "CONSUMER.CREATE.@.c.f",
+                                "CONSUMER.MSG.NEXT.@.c",
+                                "CONSUMER.DELETE.@.c"))
+                        .allMatch(request -> mayPublish(reader, api + request.replace("@", stream)));
+            }
+        }
+    }
+
+    @Test
+    void anInboxReplacesTheSharedOneAndMustDifferForEachUser() {
+        Preset own = inbox("_INBOX_{{subject()}}.>");
+        Preset bucket = new Preset(Kind.READ_KV, null, null, null, "u-{{tag(id)}}");
+        assertThat(PresetCheck.faults("p", List.of(bucket, own))).isEmpty();
+        assertThat(template(bucket, own).compiled().subscribe().allow()).containsExactly("_INBOX_{{subject()}}.>");
+        assertThat(List.of(
+                        inbox(),
+                        inbox("_INBOX_all.>"),
+                        inbox("_INBOX.{{tag(id)}}.>"),
+                        inbox("_INBOX_{{account-tag(id)}}.>"),
+                        new Preset(Kind.READ_KV, null, null, null, "{{name()}}"),
+                        new Preset(Kind.READ_KV, null, null, null, "{{tag(id)}}.>"),
+                        new Preset(Kind.PUBLISH, List.of("{{name}}"), null, null, null)))
+                .allSatisfy(preset ->
+                        assertThat(PresetCheck.faults("p", List.of(preset))).hasSize(1));
+    }
+
+    private static Preset inbox(String... subjects) {
+        return new Preset(Kind.INBOX, List.of(subjects), null, null, null);
+    }
+
+    @Test
     void presetsAndTheirSubjectsAreBounded() {
         assertThat(PresetCheck.faults("p", Collections.nCopies(32, LISTEN))).isEmpty();
         assertThat(PresetCheck.faults("p", Collections.nCopies(33, LISTEN))).hasSize(1);

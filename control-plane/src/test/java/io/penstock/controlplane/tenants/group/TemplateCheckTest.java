@@ -1,11 +1,45 @@
 package io.penstock.controlplane.tenants.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TemplateCheckTest {
+    @Test
+    void onlyTheBrokersFunctionsPass() {
+        assertThat(List.of(
+                        "a.{{Name()}}",
+                        "{{subject()}}-{{tag(a-b)}}",
+                        "{{account-name()}}.{{account-subject()}}.{{account-tag(t)}}",
+                        "a.{b}"))
+                .noneMatch(TemplateFunctions::isMistyped);
+        assertThat(List.of(
+                        "{{name}}",
+                        "{{}}",
+                        "{{tag()}}",
+                        "{{name(a)}}",
+                        "{{name()}",
+                        "{name()}}",
+                        "{{name()}}.{{tags(a)}}"))
+                .allMatch(TemplateFunctions::isMistyped);
+    }
+
+    @Test
+    void aMistypedNetworkIsRefused() {
+        List.of("10.0.0.1/8", "0.0.0.0/0", "::/0", "2001:db8::1/128").forEach(TemplateCheckTest::validateSource);
+        for (String bad : List.of("10.0.0/8", "10.0.0.256/8", "10.0.0.0/33", "1:2/64", "::/129")) {
+            assertThatThrownBy(() -> validateSource(bad), "%s", bad).isInstanceOf(ProblemException.class);
+        }
+    }
+
+    private static void validateSource(String cidr) {
+        new TemplateCheck()
+                .validate(new ScopeTemplate(null, null, null, null, null, null, null, List.of(cidr), null, null));
+    }
+
     @Test
     void subjectPatternsAreChecked() {
         for (String good :
