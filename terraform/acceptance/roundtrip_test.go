@@ -43,7 +43,7 @@ resource "penstock_signing_key_group" "g" {
   name        = "services"
   description = "all services"
   scope = {
-    presets          = [{ kind = "consume", stream = "ORDERS" }, { kind = "respond", subjects = ["prices.get"] }]
+    presets          = [{ kind = "consume", stream = "ORDERS" }, { kind = "respond", subjects = ["prices.get"] }, { kind = "inbox" }, { kind = "read_kv", bucket = "user-{{tag(id)}}" }]
     publish          = { allow = ["orders.>", "$JS.API.>"], deny = ["orders.x"] }
     subscribe        = { allow = ["_INBOX.>"] }
     responses        = { max = 3, ttl = "90s" }

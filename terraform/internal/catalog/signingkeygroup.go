@@ -18,7 +18,7 @@ const tenantKey = "tenant_public_key"
 // SigningKeyGroup gives its users their rights.
 var SigningKeyGroup = &engine.Kind{
 	Name:         "signing_key_group",
-	Doc:          "A signing-key group: users whose JWTs one key signs and who have the rights of its `scope`. **A changed scope closes the connections of its users**; clients reconnect with the new rights.",
+	Doc:          "A signing-key group: users whose JWTs one key signs and who have the rights of its `scope`. A changed scope reaches connected clients within seconds.",
 	Collection:   "/v1/accounts/{account}/signing-key-groups",
 	Item:         "/v1/signing-key-groups/{id}",
 	Parent:       Account,
@@ -95,11 +95,11 @@ func groupData() *engine.Data {
 func scope() kind.Attr {
 	return kind.Attr{Name: "scope", Field: "template", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "What users of the group may do", Attrs: []kind.Attr{
 		{Name: "presets", Type: kind.Objects, Mode: kind.Follow, Restricts: true, Doc: "What they may do, without JetStream's subjects. With a preset, only its subjects and those of the `allow` lists are allowed", Attrs: []kind.Attr{
-			{Name: "kind", Type: kind.String, Mode: kind.Required, OneOf: []string{"publish", "subscribe", "respond", "consume", "read_kv", "write_kv", "read_objects", "write_objects"}, Doc: "What it allows; writing includes reading"},
-			{Name: "subjects", Type: kind.List, Mode: kind.Optional, Doc: "For `publish`, `subscribe` and `respond`"},
+			{Name: "kind", Type: kind.String, Mode: kind.Required, OneOf: []string{"publish", "subscribe", "respond", "consume", "read_kv", "write_kv", "read_objects", "write_objects", "inbox"}, Doc: "What it allows; writing includes reading. `inbox` gives each user a private inbox instead of the shared `_INBOX.>`"},
+			{Name: "subjects", Type: kind.List, Mode: kind.Optional, Doc: "For `publish`, `subscribe` and `respond`. Optional for `inbox`, whose default is `_INBOX_{{tag(id)}}.>`"},
 			{Name: "stream", Type: kind.String, Mode: kind.Optional, Check: check.StreamName, Doc: "For `consume`"},
-			{Name: "consumer", Type: kind.String, Mode: kind.Optional, Doc: "For `consume`; without it, users may also create and delete consumers of the stream"},
-			{Name: "bucket", Type: kind.String, Mode: kind.Optional, Doc: "For the KV and object kinds"},
+			{Name: "consumer", Type: kind.String, Mode: kind.Optional, Doc: "For `consume`; without it, users may also create and delete consumers of the stream. It may contain `{{tag(KEY)}}`"},
+			{Name: "bucket", Type: kind.String, Mode: kind.Optional, Doc: "For the KV and object kinds. It may contain `{{tag(KEY)}}`"},
 		}},
 		allowDeny("publish", "Subjects to publish to"),
 		allowDeny("subscribe", "Subjects to subscribe to"),

@@ -113,7 +113,7 @@ function leadOf(group: SigningKeyGroup | null): string {
   if (!group || (group.key_holder !== 'tenant' && !group.user_count))
     return 'A signing-key group decides what its users may do.';
   const users = group.user_count ? plural(group.user_count, 'user') : 'users';
-  return `New rights reach its ${users} within seconds: their clients are disconnected and come back with them.`;
+  return `New rights reach its ${users} within seconds, also on open connections.`;
 }
 
 interface Props {

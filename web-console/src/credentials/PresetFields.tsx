@@ -1,7 +1,7 @@
 import { IconPlus, IconX } from '@tabler/icons-react';
 import { useId } from 'react';
 import { useStreams } from '../api/queries';
-import { type Preset, PRESET_KINDS, type PresetKind, presetProblem } from './presets';
+import { OWN_INBOX, type Preset, PRESET_KINDS, type PresetKind, presetProblem } from './presets';
 import { Button } from '../ui/Button';
 import { Field } from '../ui/Field';
 import { PlainField, SelectField } from '../ui/FormFields';
@@ -9,6 +9,9 @@ import { TrimmedInput } from '../ui/TrimmedInput';
 import { SubjectInput } from '../streams/SubjectInput';
 
 const MAX_PRESETS = 32;
+const INBOX_HELP =
+  'It replaces the inbox that presets share. A user with the tag id:alice sets the client’s inbox prefix to _INBOX_alice.';
+const PER_USER_HELP = 'A name such as user-{{tag(id)}} gives each user their own.';
 const KINDS = Object.entries(PRESET_KINDS).map(([value, { label }]) => ({ value, label }));
 
 /** The streams or buckets that a preset of this kind can name. */
@@ -27,16 +30,18 @@ interface RowProps {
 function Target({ preset, streams, onChange }: RowProps): React.ReactElement {
   const list = useId();
   const { takes } = PRESET_KINDS[preset.kind];
-  const error = preset[takes]?.length ? presetProblem(preset) : null;
-  if (takes === 'subjects') {
+  const inbox = takes === 'inbox';
+  const error = preset[inbox ? 'subjects' : takes]?.length ? presetProblem(preset) : null;
+  if (inbox || takes === 'subjects') {
     return (
-      <Field label="Subjects" error={error}>
+      <Field label={inbox ? 'Inbox' : 'Subjects'} optional={inbox} help={inbox ? INBOX_HELP : undefined} error={error}>
         {(id, described) => (
           <SubjectInput
             id={id}
             describedBy={described}
             subjects={preset.subjects ?? []}
             wrong={error !== null}
+            placeholder={inbox ? OWN_INBOX : undefined}
             onChange={(subjects) => onChange({ ...preset, subjects })}
           />
         )}
@@ -45,7 +50,11 @@ function Target({ preset, streams, onChange }: RowProps): React.ReactElement {
   }
   return (
     <>
-      <Field label={takes === 'stream' ? 'Stream' : 'Bucket'} error={error}>
+      <Field
+        label={takes === 'stream' ? 'Stream' : 'Bucket'}
+        help={takes === 'bucket' ? PER_USER_HELP : undefined}
+        error={error}
+      >
         {(id, described) => (
           <span className={error ? 'input mono wrong' : 'input mono'}>
             <TrimmedInput
@@ -68,7 +77,7 @@ function Target({ preset, streams, onChange }: RowProps): React.ReactElement {
           label="Consumer"
           optional
           mono
-          help="Without one, users may also create and delete consumers of the stream."
+          help={`Without one, users may also create and delete consumers of the stream. ${PER_USER_HELP}`}
           value={preset.consumer ?? ''}
           onChange={(consumer) => onChange({ ...preset, consumer })}
         />

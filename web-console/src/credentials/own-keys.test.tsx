@@ -27,6 +27,27 @@ it('creates an unscoped group without a template, and warns before deleting it',
   await screen.findByText(/Every user that you signed with this key is disconnected/);
 });
 
+it('gives each user an inbox and a bucket, and names the functions after a typo', async () => {
+  const { user, state } = renderApp(`${A}/credentials?tab=groups`);
+  await user.click(await button('Create group'));
+  const dialog = within(await screen.findByRole('dialog'));
+  await user.type(dialog.getByLabelText('Name'), 'web');
+  await user.click(dialog.getByLabelText('Subjects'));
+  await user.paste('seen.{{name}},');
+  await dialog.findAllByText(/The functions are/);
+  await user.selectOptions(dialog.getByLabelText('Its users may'), 'write_kv');
+  await user.click(dialog.getByLabelText('Bucket'));
+  await user.paste('user-{{tag(id)}}');
+  await user.click(dialog.getByRole('button', { name: 'Add preset' }));
+  await user.selectOptions(found(dialog.getAllByLabelText('Its users may')[1]), 'inbox');
+  await user.click(dialog.getByRole('button', { name: 'Create group' }));
+  await screen.findByText(/get replies on _INBOX_/);
+  expect(state.groups[1]?.template.presets).toEqual([
+    { kind: 'write_kv', bucket: 'user-{{tag(id)}}' },
+    { kind: 'inbox' },
+  ]);
+});
+
 it('does not offer such a group for a credential', async () => {
   const state = freightState();
   addGroup(state);

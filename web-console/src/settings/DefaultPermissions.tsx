@@ -91,7 +91,7 @@ function EditDialog({ account, reach, onClose }: { account: Account; reach: stri
       opened
       onClose={onClose}
       title="Change default permissions"
-      lead={`Clients that they apply to are disconnected and come back with the new rights.${reach ? ` ${reach}` : ''}`}
+      lead={`New rights reach connected clients within seconds.${reach ? ` ${reach}` : ''}`}
       act="Change permissions"
       blocked={wrong ? 'A subject is not valid.' : same ? 'Nothing is changed yet.' : null}
       call={call}
