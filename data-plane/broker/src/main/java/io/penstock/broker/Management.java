@@ -37,10 +37,10 @@ public final class Management {
 
     /**
      * Whether a message on this subject could act with its publisher's management rights. A tenant's mappings and imports
-     * must not lead the control plane's data there. A service reply continues to any subject that the requester chose.
+     * must not lead the control plane's data there.
      */
     public static boolean isPrivileged(String subject) {
-        return isApi(subject) || subject.startsWith("_R_.") || isInbox(subject);
+        return isApi(subject) || isInbox(subject);
     }
 
     /** Whether the subject belongs to JetStream or the system API. */

@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.tracing.MessageTrace;
 
@@ -48,10 +49,11 @@ public interface RoutedMessage extends InboundMessage {
         return subject();
     }
 
-    /** As {@link #forward(Account, String, String)}, but receivers are shown what this message shows. */
-    default int relay(Account to, String route, String reply) {
-        return forward(to, route, reply);
-    }
+    /** Returns an answer to its requester's account. It keeps its reply subject and the subject that it shows. */
+    int relay(Account to, String route, Authority authority);
+
+    /** The authority of an answer in that account from somebody who has no right of their own to the reply subject. */
+    Authority answerAuthority(Account in);
 
     @Override
     default boolean forward(String subject) {

@@ -51,6 +51,22 @@ record TestingMessage(
     @Override
     public MessageOrigin origin() {
         String kind = MANAGEMENT_INBOX.equals(reply) ? MessageOrigin.MANAGEMENT : "Client";
-        return new MessageOrigin(kind, 1, account, "", "u", "test", "java", "1", "127.0.0.1", "", "", "", 0, 0, rights);
+        return new MessageOrigin(
+                kind,
+                1,
+                account,
+                "",
+                "u",
+                "test",
+                "java",
+                "1",
+                "127.0.0.1",
+                "",
+                "",
+                "",
+                0,
+                0,
+                rights,
+                PublishRights.ALL);
     }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -30,6 +31,7 @@ final class TestingIdentities {
     private final NKeyPair operator = pair(KeyType.OPERATOR);
     private final NKeyPair system = pair(KeyType.ACCOUNT);
     private final NKeyPair account = pair(KeyType.ACCOUNT);
+    private final Map<String, NKeyPair> added = new HashMap<>();
     private final Path directory;
 
     /** Writes {@code sys.creds} and {@code a.creds}. */
@@ -57,6 +59,11 @@ final class TestingIdentities {
         user(name, account, UserLimits.UNLIMITED.withPermissions(permissions));
     }
 
+    /** Writes {@code <name>.creds} for a user of the account with JetStream or of an added one. */
+    void addUser(String name, String accountKey, Permissions permissions) throws IOException {
+        user(name, added.getOrDefault(accountKey, account), UserLimits.UNLIMITED.withPermissions(permissions));
+    }
+
     private void user(String name, NKeyPair of, UserLimits limits) throws IOException {
         NKeyPair user = pair(KeyType.USER);
         UserClaims claims = UserClaims.of(user.publicKey(), name, "", limits, List.of());
@@ -74,9 +81,10 @@ final class TestingIdentities {
 
     /** Makes another account and writes {@code <name>.creds}; returns its public key. */
     String addAccount(String name) throws IOException {
-        NKeyPair added = pair(KeyType.ACCOUNT);
-        user(name, added);
-        return added.publicKey();
+        NKeyPair key = pair(KeyType.ACCOUNT);
+        user(name, key);
+        added.put(key.publicKey(), key);
+        return key.publicKey();
     }
 
     /** A bearer token of the system account that is valid only from this network. */

@@ -6,6 +6,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
@@ -80,18 +81,24 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return offer(route, subject, reply, headers, payload) == Outcome.RECEIVED;
+    public boolean publish(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
+        return offer(authority, subject, subject, reply, headers, payload) == Outcome.RECEIVED;
     }
 
     @Override
-    public Outcome offer(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return send(route, subject, reply, headers, payload, Content::set);
+    public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+        return offer(Authority.REPLY, route, subject, reply, headers, payload) == Outcome.RECEIVED;
+    }
+
+    @Override
+    public Outcome offer(
+            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
+        return send(authority, route, subject, reply, headers, payload, Content::set);
     }
 
     @Override
     public boolean deliver(String route, String subject, String reply, ByteBuffer headers, ByteBuffer payload) {
-        return send(route, subject, reply, headers, payload, Content::set) == Outcome.RECEIVED;
+        return send(Authority.REPLY, route, subject, reply, headers, payload, Content::set) == Outcome.RECEIVED;
     }
 
     @Override
@@ -99,7 +106,7 @@ final class AccountClient implements InternalClient {
         Account system = context.system().get();
         if (system != null) {
             String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
-            system.internalClient(origin.kind()).publish(subject, null, new byte[0], payload);
+            system.internalClient(origin.kind()).publish(Authority.DATA, subject, null, new byte[0], payload);
         }
     }
 
@@ -126,7 +133,8 @@ final class AccountClient implements InternalClient {
         void fill(Content content, T headers, T payload);
     }
 
-    private <T> Outcome send(String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
+    private <T> Outcome send(
+            Authority authority, String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
         Lane lane = lanes.enter();
         Router router = context.routers().of(lane);
         Envelope message = router.begin();
@@ -134,7 +142,7 @@ final class AccountClient implements InternalClient {
             if (message == null) {
                 return Outcome.NO_RECEIVER;
             }
-            message.open(origin, account);
+            message.open(origin, account, authority);
             message.setSubject(route);
             message.setReply(reply);
             if (!subject.equals(route)) {

@@ -10,6 +10,7 @@ import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.auth.login.FairShares;
 import io.penstock.broker.auth.login.LoginQueue;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.memory.MemoryShare;
 import io.penstock.broker.sharing.HeaderBlock;
@@ -241,11 +242,11 @@ public final class Callouts implements AutoCloseable {
             InternalClient client = service.account().internalClient(ConnectionKind.SYSTEM);
             boolean received;
             if (box == null) {
-                received = client.publish(SUBJECT, reply, NO_HEADERS, jwt);
+                received = client.publish(Authority.COMMAND, SUBJECT, reply, NO_HEADERS, jwt);
             } else {
                 byte[] headers =
                         ("NATS/1.0\r\nNats-Server-Xkey: " + xkey + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
-                received = client.publish(SUBJECT, reply, headers, box.seal(jwt, keys.random()));
+                received = client.publish(Authority.COMMAND, SUBJECT, reply, headers, box.seal(jwt, keys.random()));
             }
             client.flush();
             if (!received && service.managed()) {

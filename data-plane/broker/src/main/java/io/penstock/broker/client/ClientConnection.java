@@ -72,7 +72,7 @@ public final class ClientConnection extends UserConnection {
     public void deliver(Lane from, Envelope message, SubscriptionTarget.Client subscription, Slice subject) {
         Outbox outbox = from.outbox(this);
         if (tracksReplies && !message.replySlice().isEmpty()) {
-            outbox.addReply(message.reply());
+            outbox.addReply(message.reply(), message.answerAuthority(account()));
         }
         ClientEncoder.write(outbox, message, subject, subscription.sidField(), headers);
         ProtocolTrace tracing = trace;

@@ -293,7 +293,8 @@ public final class Login {
                 orEmpty(who.nameTag()),
                 TimeUnit.MILLISECONDS.toNanos(connection.started().toEpochMilli()),
                 connection.roundTripNanos(),
-                permissions.publishRights());
+                permissions.publishRights(),
+                permissions.subscribeRights());
     }
 
     private static String orEmpty(String text) {

@@ -2,10 +2,13 @@ package io.penstock.broker.client;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.account.JetStreamListeners;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
+import io.penstock.broker.transport.AllowedReply;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectHash;
 import io.penstock.protocol.mqtt.MqttTopics;
 import java.nio.charset.StandardCharsets;
@@ -44,8 +47,10 @@ public final class PublishGuard {
     private static final class Leave {
         private int left;
         private final long until;
+        private final Authority authority;
 
-        private Leave(int left, long until) {
+        private Leave(int left, long until, Authority authority) {
+            this.authority = authority;
             this.left = left;
             this.until = until;
         }
@@ -81,7 +86,8 @@ public final class PublishGuard {
         this.permissions = permissions;
     }
 
-    public boolean allows(byte[] bytes, int offset, int length, long now) {
+    /** Whether the permissions allow the subject, apart from replies. */
+    public boolean allows(byte[] bytes, int offset, int length) {
         int slot = SubjectHash.of(bytes, offset, length) & (CACHED - 1);
         byte[] cached = subjects[slot];
         if (cached == null || !Arrays.equals(cached, 0, cached.length, bytes, offset, offset + length)) {
@@ -90,7 +96,11 @@ public final class PublishGuard {
             answers[slot] = permissions.canPublish(subject) && !deniedIndirectly.test(subject);
             subjects[slot] = length <= LONGEST_CACHED ? cached : null;
         }
-        return (answers[slot] && !isDeniedUnderOtherName(cached)) || (!replies.isEmpty() && takeReply(cached, now));
+        return answers[slot] && !isDeniedUnderOtherName(cached);
+    }
+
+    public boolean allows(Slice subject) {
+        return allows(subject.bytes(), subject.offset(), subject.length());
     }
 
     private boolean isDeniedUnderOtherName(byte[] subject) {
@@ -102,24 +112,24 @@ public final class PublishGuard {
                 && deniedUnderOtherName.test(new String(subject, StandardCharsets.ISO_8859_1));
     }
 
-    private boolean takeReply(byte[] subject, long now) {
-        String reply = new String(subject, StandardCharsets.ISO_8859_1);
+    /** Uses up one answer to this reply subject and returns its authority, or null if none is allowed. */
+    Authority takeReply(String reply, long now) {
         Leave leave = replies.get(reply);
         if (leave == null) {
-            return false;
+            return null;
         }
         if (leave.until - now < 0 || leave.left == 0) {
             forget(reply);
-            return false;
+            return null;
         }
         if (leave.left > 0 && --leave.left == 0) {
             forget(reply);
         }
-        return true;
+        return leave.authority;
     }
 
     /** The connection received messages with these reply subjects. */
-    void received(List<String> subjects, long now) {
+    void received(List<AllowedReply> subjects, long now) {
         ResponsePermission responses = permissions.responses();
         if (responses == null) {
             return;
@@ -127,10 +137,11 @@ public final class PublishGuard {
         long until = responses.ttl().isNegative()
                 ? now + Long.MAX_VALUE / 2
                 : now + Math.min(responses.ttl().toNanos(), Long.MAX_VALUE / 2);
-        for (String reply : subjects) {
+        for (AllowedReply allowed : subjects) {
+            String reply = allowed.subject();
             // An entry that is renewed goes to the end.
             if (replies.remove(reply) != null || makeRoom(reply)) {
-                replies.put(reply, new Leave(responses.maxMessages(), until));
+                replies.put(reply, new Leave(responses.maxMessages(), until, allowed.authority()));
             }
         }
         sweep(now);

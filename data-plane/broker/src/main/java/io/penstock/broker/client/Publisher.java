@@ -3,14 +3,17 @@ package io.penstock.broker.client;
 import io.penstock.broker.Management;
 import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SystemSubjects;
+import io.penstock.broker.transport.AllowedReply;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
@@ -22,8 +25,7 @@ import java.util.List;
 public final class Publisher {
     private static final byte[] ROUTED_REPLY = bytes("_GR_.");
     private static final byte[] SERVICE_REPLY = bytes("_R_.");
-    private static final byte[] ACK = bytes("$JS.ACK.");
-    private static final byte[] FLOW_CONTROL = bytes("$JS.FC.");
+    private static final byte[] SHARED_INBOX = bytes(Authority.SHARED_INBOX_PREFIX);
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM_REQUEST = bytes("$SYS.REQ.");
     private static final byte[] RAFT = bytes("$NRG.");
@@ -106,7 +108,7 @@ public final class Publisher {
     public Envelope open() {
         Envelope message = router.begin();
         if (message != null) {
-            message.open(origin, account);
+            message.open(origin, account, Authority.COMMAND);
         }
         return message;
     }
@@ -134,6 +136,7 @@ public final class Publisher {
         if (!message.replySlice().isEmpty()) {
             Permissions permissions = connection.permissions();
             if (isReservedReply(message)
+                    || !admitReply(message)
                     || (permissions.isDevice() && !permissions.canAskForReplyOn(message.reply()))) {
                 refuse(message, ErrorText.replyDenied(message.reply()));
                 return Verdict.DENIED;
@@ -169,7 +172,7 @@ public final class Publisher {
     boolean mayTraceTo(String subject) {
         byte[] text = subject.getBytes(StandardCharsets.ISO_8859_1);
         // The control plane passes on headers that tenants wrote, and must not lend them its permissions.
-        return !management && (!guarded || guard.allows(text, 0, text.length, lane.now()));
+        return !management && (!guarded || guard.allows(text, 0, text.length));
     }
 
     private boolean refuseRestricted(Envelope message, Restriction restriction) {
@@ -214,8 +217,37 @@ public final class Publisher {
 
     private boolean isAllowed(Envelope message) {
         lane.spend(checkWork);
-        Slice subject = message.subjectSlice();
-        return guard.allows(subject.bytes(), subject.offset(), subject.length(), lane.now());
+        Authority authority =
+                guard.allows(message.subjectSlice()) ? Authority.COMMAND : guard.takeReply(message.route(), lane.now());
+        if (authority != null) {
+            message.setAuthority(authority);
+        }
+        return authority != null;
+    }
+
+    /**
+     * Notes whether the user could publish to the reply subject itself. If not, the server answers only where the user may
+     * subscribe. With leaf links that holds for every request, because an answer loses its authority on them.
+     * Mirrors and sources listen below {@code $}, so that right is not enough there.
+     */
+    private boolean admitReply(Envelope message) {
+        Slice reply = message.replySlice();
+        if (!guarded || reply.startsWith(SHARED_INBOX) || !(account.isManaged() || reply.at(0) == '$')) {
+            return true;
+        }
+        boolean toService = AuthorityRules.isService(message.subjectSlice());
+        if (!toService && AuthorityRules.isInbox(reply)) {
+            return true;
+        }
+        lane.spend(checkWork);
+        if (guard.allows(reply)) {
+            return true;
+        }
+        message.setUntrustedReply(true);
+        return !account.isManaged()
+                || !(toService || message.isLeafLinked())
+                || (reply.at(0) != '$'
+                        && connection.permissions().subscribeRights().allows(message.reply()));
     }
 
     private boolean isReserved(Envelope message) {
@@ -235,14 +267,14 @@ public final class Publisher {
     private boolean isReservedReply(Envelope message) {
         Slice reply = message.replySlice();
         return reply.startsWith(SERVICE_REPLY)
-                || reply.startsWith(ACK)
-                || reply.startsWith(FLOW_CONTROL)
+                || reply.startsWith(JETSTREAM)
+                || AuthorityRules.isRequest(reply)
                 || reply.startsWith(ROUTED_REPLY)
                 || SystemSubjects.isReserved(account, reply)
                 || isForeignInbox(reply);
     }
 
-    void trackReplies(List<String> replies) {
+    void trackReplies(List<AllowedReply> replies) {
         if (guard != null) {
             guard.received(replies, System.nanoTime());
         }

@@ -3,6 +3,7 @@ package io.penstock.broker.hold;
 import io.penstock.broker.Account;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.memory.MemoryHolder;
@@ -132,7 +133,7 @@ public final class WorkerHolds implements MemoryHolder {
             cancelTimer();
             schedule(now);
         }
-        acks.forEach(ack -> client.publish(ack.subject(), null, NO_HEADERS, ack.body()));
+        acks.forEach(ack -> client.publish(Authority.COMMAND, ack.subject(), null, NO_HEADERS, ack.body()));
         client.flush();
     }
 

@@ -33,13 +33,18 @@ public interface InternalClient {
     }
 
     /**
-     * Publishes with ordinary routing in the account (imports and exports included).
+     * Publishes with ordinary routing in the account, as a {@link Authority#REPLY}. That is safe for any subject.
      *
      * @param reply reply subject or null
      * @param headers complete header block or an empty array
      * @return whether anybody received it
      */
     boolean publish(String subject, String reply, byte[] headers, byte[] payload);
+
+    /** Publishes with more authority. A {@link Authority#COMMAND} must not go to a subject that a user chose. */
+    default boolean publish(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
+        return publish(subject, reply, headers, payload);
+    }
 
     /**
      * Delivers to the subscribers of {@code route} a message that shows {@code subject}: how a consumer hands out
@@ -69,8 +74,9 @@ public interface InternalClient {
         NO_RECEIVER
     }
 
-    /** As {@code deliver}, and tells why nobody received it. */
-    default Outcome offer(String route, String subject, String reply, byte[] headers, byte[] payload) {
+    /** As {@code deliver} with a given authority, and tells why nobody received it. */
+    default Outcome offer(
+            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
         return deliver(route, subject, reply, headers, payload) ? Outcome.RECEIVED : Outcome.NO_RECEIVER;
     }
 

@@ -8,6 +8,7 @@ package io.penstock.broker.internal;
  * @param account name (public key in operator mode) of the account it is bound to
  * @param serviceAccount when the message came through a service import: the exporting account, else empty
  * @param rights where it may publish in its own account; nowhere when that is not known
+ * @param subscribeRights where it may subscribe; everywhere when that is not known
  */
 public record MessageOrigin(
         String kind,
@@ -24,7 +25,13 @@ public record MessageOrigin(
         String nameTag,
         long startNanos,
         long roundTripNanos,
-        PublishRights rights) {
+        PublishRights rights,
+        PublishRights subscribeRights) {
+    public MessageOrigin {
+        // Older nodes do not send it.
+        subscribeRights = subscribeRights == null ? PublishRights.ALL : subscribeRights;
+    }
+
     /** A publisher whose rights are not known. */
     public MessageOrigin(
             String kind,
@@ -56,7 +63,8 @@ public record MessageOrigin(
                 nameTag,
                 startNanos,
                 roundTripNanos,
-                PublishRights.NONE);
+                PublishRights.NONE,
+                PublishRights.ALL);
     }
 
     /** The kind of the control plane's connections. As a kind, the mark crosses routes and logs in their present form. */

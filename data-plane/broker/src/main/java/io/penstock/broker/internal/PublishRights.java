@@ -4,7 +4,7 @@ import io.penstock.protocol.Subjects;
 import java.util.List;
 
 /**
- * Where somebody may publish. Patterns are wire bytes, and deny wins.
+ * Where somebody may publish, or subscribe. Patterns are wire bytes, and deny wins.
  *
  * @param needsAllow whether only the subjects of {@code allow} are allowed
  */

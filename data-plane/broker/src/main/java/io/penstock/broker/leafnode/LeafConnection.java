@@ -420,7 +420,8 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 Objects.requireNonNullElse(who.nameTag(), ""),
                 TimeUnit.MILLISECONDS.toNanos(started().toEpochMilli()),
                 roundTripNanos(),
-                permissions().publishRights());
+                permissions().publishRights(),
+                permissions().subscribeRights());
     }
 
     /** The other side learns its permissions only in the handshake, so it has to connect again. */

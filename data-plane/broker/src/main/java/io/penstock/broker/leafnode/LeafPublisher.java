@@ -5,10 +5,12 @@ import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.client.PublishGuard;
 import io.penstock.broker.client.SubscriptionMemory;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.MqttMarks;
@@ -23,7 +25,6 @@ import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +45,6 @@ final class LeafPublisher {
 
     private static final int MAX_QUEUES = 1024;
 
-    /** Subjects of the server's own services, which act on the subject that a message shows. */
-    private static final Pattern SERVICES =
-            Pattern.compile("\\$(SYS\\.|JS\\.(ACK|FC|([^.]+\\.)?API)\\.).*", Pattern.DOTALL);
-
     private final LeafConnection link;
     private final RouteParser parser;
     private final Router router;
@@ -62,9 +59,6 @@ final class LeafPublisher {
 
     /** Whether a subject that does not begin with {@code $} can be refused. */
     private boolean guardsAll;
-
-    /** The last subject that a stored message was delivered on and that is none of {@link #SERVICES}. */
-    private byte[] deliverSubject = {};
 
     /** Whether the log has been told of a delivery with a forbidden stored subject. */
     private boolean droppedDelivery;
@@ -139,7 +133,7 @@ final class LeafPublisher {
     }
 
     private void describe(byte[] input, Envelope message) {
-        message.open(origin, account);
+        message.open(origin, account, Authority.COMMAND);
         message.leafCluster().set(cluster);
         message.setSubject(input, parser.subjectOffset(), parser.subjectLength(), parser.subjectHash(input));
         message.replySlice().set(input, parser.replyOffset(), parser.replyLength());
@@ -162,8 +156,7 @@ final class LeafPublisher {
     private boolean isPermitted(Envelope message) {
         link.lane.spend(link.permissions().work());
         Slice subject = message.subjectSlice();
-        if ((!guardsAll && subject.at(0) != '$')
-                || guard.allows(subject.bytes(), subject.offset(), subject.length(), link.lane.now())) {
+        if ((!guardsAll && subject.at(0) != '$') || guard.allows(subject)) {
             return true;
         }
         if (LinkRules.isServiceReply(message.route())) {
@@ -183,7 +176,7 @@ final class LeafPublisher {
     }
 
     private boolean mayPublish(String subject) {
-        return guard.allows(bytes(subject), 0, subject.length(), link.lane.now()) || LinkRules.isServiceReply(subject);
+        return guard.allows(bytes(subject), 0, subject.length()) || LinkRules.isServiceReply(subject);
     }
 
     private boolean map(Envelope message) {
@@ -211,6 +204,7 @@ final class LeafPublisher {
             reply.set(reply.bytes(), reply.offset() + GATEWAY_REPLY_BYTES, reply.length() - GATEWAY_REPLY_BYTES);
             message.content().dropTail();
         }
+        message.setUntrustedReply(isUntrusted(reply));
         int at = reply.startsWith(ACK) ? storedSubjectAt(reply) : -1;
         if (at < 0) {
             return true;
@@ -218,7 +212,8 @@ final class LeafPublisher {
         message.shownSlice().set(reply.bytes(), reply.offset() + at + 1, reply.length() - at - 1);
         reply.set(reply.bytes(), reply.offset(), at);
         message.content().dropTail();
-        return mayDeliverOn(message) && mayShow(message);
+        message.setAuthority(Authority.DATA);
+        return mayShow(message);
     }
 
     /** The link stays, since the other side cannot know that it may not send this. */
@@ -253,22 +248,19 @@ final class LeafPublisher {
         return -1;
     }
 
-    private boolean mayDeliverOn(Envelope message) {
-        Slice subject = message.subjectSlice();
-        if (subject.at(0) != '$' || (subject.length() == deliverSubject.length && subject.startsWith(deliverSubject))) {
-            return true;
-        }
-        if (SERVICES.matcher(message.route()).matches()) {
-            return false;
-        }
-        deliverSubject = subject.toArray();
-        return true;
+    /** An ack subject belongs to a consumer on the other side, whatever the link may publish. */
+    private boolean isUntrusted(Slice reply) {
+        return !reply.isEmpty()
+                && !AuthorityRules.isInbox(reply)
+                && (reply.at(0) == '$' || (guardsAll && account.isManaged() && !guard.allows(reply)));
     }
 
     private boolean isReserved(Envelope message) {
         return ManagementSubjects.isInbox(message.subjectSlice())
                 || ManagementSubjects.isInbox(message.replySlice())
                 || SystemSubjects.isReserved(account, message.replySlice())
+                || AuthorityRules.isRequest(message.replySlice())
+                || (AuthorityRules.isAck(message.replySlice()) && AuthorityRules.isService(message.subjectSlice()))
                 || ConnectorSubjects.isReserved(message.subjectSlice())
                 || message.subjectSlice().startsWith(RAFT);
     }

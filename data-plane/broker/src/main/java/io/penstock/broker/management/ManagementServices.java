@@ -8,6 +8,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.callout.AccountQueues;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -144,7 +145,9 @@ public final class ManagementServices {
             return later(account.name(), () -> answer(account.name(), operation, body, account, inbox));
         }
         String reply = answerPrefix + account.name() + "." + inbox;
-        return later(account.name(), () -> publish(system, QUESTION + account.name() + "." + operation, reply, body));
+        return later(
+                account.name(),
+                () -> publish(system, Authority.COMMAND, QUESTION + account.name() + "." + operation, reply, body));
     }
 
     private int asked(RoutedMessage message) {
@@ -158,7 +161,7 @@ public final class ManagementServices {
         try {
             String answer =
                     answers.to(about, operation, Reader.MAPPER.readTree(body)).toString();
-            publish(in, reply, null, answer.getBytes(StandardCharsets.UTF_8));
+            publish(in, Authority.REPLY, reply, null, answer.getBytes(StandardCharsets.UTF_8));
         } catch (IOException | RuntimeException e) {
             LOG.warn("the control plane's request {} for account {} failed", operation, about, e);
         }
@@ -171,7 +174,7 @@ public final class ManagementServices {
             return 0;
         }
         byte[] body = message.payload();
-        return later(target[0], () -> publish(served.account(), target[1], null, body));
+        return later(target[0], () -> publish(served.account(), Authority.REPLY, target[1], null, body));
     }
 
     /** Runs the task in the account's turn. Returns the number of receivers: none when too much of the account waits. */
@@ -188,9 +191,9 @@ public final class ManagementServices {
         return 1;
     }
 
-    private static void publish(Account account, String subject, String reply, byte[] body) {
+    private static void publish(Account account, Authority authority, String subject, String reply, byte[] body) {
         InternalClient client = account.internalClient(ConnectionKind.SYSTEM);
-        client.publish(subject, reply, NO_HEADERS, body);
+        client.publish(authority, subject, reply, NO_HEADERS, body);
         client.flush();
     }
 }

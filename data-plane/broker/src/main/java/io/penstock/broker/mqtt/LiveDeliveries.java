@@ -90,7 +90,13 @@ final class LiveDeliveries {
                 firstByte,
                 0,
                 subject,
-                encoder.properties(from, subject, properties, message.reply(), match),
+                encoder.properties(
+                        from,
+                        subject,
+                        properties,
+                        message.reply(),
+                        message.answerAuthority(client.connection().account()),
+                        match),
                 message.content());
     }
 

@@ -1,6 +1,7 @@
 package io.penstock.broker.mqtt;
 
 import io.penstock.broker.client.UserConnection;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.permission.Permissions;
@@ -34,8 +35,10 @@ final class PublishEncoder {
      * Encodes a message's properties, and permits the answer to a request. Returns null in version 3.1.1.
      *
      * @param reply the message's reply subject, or null
+     * @param ofAnswer the authority of an answer to it. A response topic in a header is unchecked, and gets the least.
      */
-    byte[] properties(Lane from, Slice subject, MessageProperties properties, String reply, Match match) {
+    byte[] properties(
+            Lane from, Slice subject, MessageProperties properties, String reply, Authority ofAnswer, Match match) {
         if (!version5) {
             return null;
         }
@@ -46,7 +49,7 @@ final class PublishEncoder {
                     && properties.responseSubject() != null
                     && permissions.canForgeRequest(subject.text(), answer);
             if (answer != null && !forgeable) {
-                from.outbox(connection).addReply(answer);
+                from.outbox(connection).addReply(answer, reply == null ? Authority.REPLY : ofAnswer);
             }
         }
         return properties.encode(reply, match.identifiers());
@@ -93,7 +96,7 @@ final class PublishEncoder {
         subject.set(message.subject().getBytes(StandardCharsets.ISO_8859_1));
         Content content = new Content();
         content.set(message.headers(), message.payload());
-        byte[] encoded = properties(connection.lane, subject, properties, reply, match);
+        byte[] encoded = properties(connection.lane, subject, properties, reply, Authority.REPLY, match);
         return write(connection.lane, firstByte, packetId, subject, encoded, content);
     }
 

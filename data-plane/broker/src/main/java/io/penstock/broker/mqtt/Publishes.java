@@ -4,6 +4,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.penstock.broker.Management;
 import io.penstock.broker.client.Publisher;
 import io.penstock.broker.client.UserConnection;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Failure;
@@ -62,6 +63,8 @@ final class Publishes {
         int packetId;
         boolean retain;
         String reply;
+        Authority authority = Authority.REPLY;
+        boolean untrustedReply;
         Queued queued;
         Refusal refusal;
         Runnable task;
@@ -122,6 +125,7 @@ final class Publishes {
         }
         Publisher.Verdict verdict;
         String subject;
+        Pending pending = new Pending();
         Envelope message = publisher.open();
         try {
             Slice given = packet.subject;
@@ -142,16 +146,23 @@ final class Publishes {
                 return;
             }
             subject = message.subject();
+            pending.authority = message.authority();
+            pending.untrustedReply = message.hasUntrustedReply();
         } finally {
             publisher.end(message);
         }
         switch (verdict) {
-            case ROUTE -> add(packet, new MqttMessage(subject, packet.headers, packet.payload.toArray()), null);
-            case DROPPED -> add(packet, null, null);
+            case ROUTE ->
+                add(pending, packet, new MqttMessage(subject, packet.headers, packet.payload.toArray()), null);
+            case DROPPED -> add(pending, packet, null, null);
             case DENIED ->
                 refuse(packet, subject, Refusal.denied(connection.permissions(), "publish", subject, packet.reply));
             case RESTRICTED ->
-                add(packet, null, new Refusal(Reason.QUOTA_EXCEEDED, "the account is restricted and cannot publish"));
+                add(
+                        pending,
+                        packet,
+                        null,
+                        new Refusal(Reason.QUOTA_EXCEEDED, "the account is restricted and cannot publish"));
         }
     }
 
@@ -173,7 +184,7 @@ final class Publishes {
     private void refuse(PublishPacket packet, String subject, Refusal refusal) {
         MqttMessage kept =
                 hidesRefusal(packet.qos) ? new MqttMessage(subject, packet.headers, packet.payload.toArray()) : null;
-        add(packet, kept, refusal);
+        add(new Pending(), packet, kept, refusal);
     }
 
     /** Version 3.1.1 has no negative acknowledgement. */
@@ -181,15 +192,14 @@ final class Publishes {
         return qos > 0 && !client.terms().version5();
     }
 
-    private void add(PublishPacket packet, MqttMessage message, Refusal refusal) {
-        Pending pending = new Pending();
+    private void add(Pending pending, PublishPacket packet, MqttMessage message, Refusal refusal) {
         pending.message = message;
         pending.invalidTopic = packet.topicError == null ? null : packet.invalidTopic;
         pending.refusal = refusal;
         pending.admitted = message != null && refusal == null;
         pending.qos = packet.qos;
         pending.packetId = packet.packetId;
-        pending.retain = packet.retain;
+        pending.retain = packet.retain && isStored(pending);
         pending.reply = packet.reply;
         if (packet.qos > 0) {
             pending.answer = packet.qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
@@ -352,7 +362,7 @@ final class Publishes {
         String subject = pending.message.subject();
         String reply = pending.reply;
         boolean needsAnswer = pending.qos > 0 || pending.resumeReads != null;
-        if ((needsAnswer || reply != null) && hasStream(subject, pending.queued)) {
+        if ((needsAnswer || reply != null) && isStored(pending) && hasStream(subject, pending.queued)) {
             // The stream would send its acknowledgement to a response topic, so that travels only as a header.
             pending.waiting = needsAnswer;
             reply = pending.waiting ? streams.expect(refusal -> stored(pending, refusal)) : null;
@@ -361,6 +371,8 @@ final class Publishes {
         try {
             message.setSubject(subject);
             message.setReply(reply);
+            message.setAuthority(pending.authority);
+            message.setUntrustedReply(pending.untrustedReply);
             message.content().set(liveHeaders(pending), pending.message.payload());
             if (publisher.route(message) == 0 && pending.waiting) {
                 streams.settle(reply, StreamAcks.NO_ANSWER);
@@ -368,6 +380,10 @@ final class Publishes {
         } finally {
             publisher.end(message);
         }
+    }
+
+    private boolean isStored(Pending pending) {
+        return pending.authority.isStored() || !connection.account().isManaged();
     }
 
     /** On an API subject, the reserved reply would make the message pass for a request of the control plane. */

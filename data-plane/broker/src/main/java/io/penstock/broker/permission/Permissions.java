@@ -30,6 +30,7 @@ public final class Permissions {
     private final SubjectPermission subscribe;
     private final ResponsePermission responses;
     private final PublishRights publishRights;
+    private final PublishRights subscribeRights;
     private final List<PatternEntry> subscribeAllow;
     private final List<PatternEntry> subscribeDeny;
     private final boolean device;
@@ -59,6 +60,13 @@ public final class Permissions {
         this.subscribeAllow =
                 subscribe.allow().stream().map(PatternEntry::parse).toList();
         this.subscribeDeny = subscribe.deny().stream().map(PatternEntry::parse).toList();
+        this.subscribeRights = new PublishRights(
+                !subscribeAllow.isEmpty(),
+                subscribeAllow.stream().map(PatternEntry::subject).toList(),
+                subscribeDeny.stream()
+                        .filter(entry -> entry.queue() == null)
+                        .map(PatternEntry::subject)
+                        .toList());
         this.work = (publish.allow().size() + publish.deny().size() + subscribeAllow.size() + subscribeDeny.size())
                 / ENTRIES_PER_WORK_UNIT;
         this.plainDenials = new DenyFilter(subject -> withholds(subject, null));
@@ -150,6 +158,11 @@ public final class Permissions {
             return false;
         }
         return publishRights.allows(subject);
+    }
+
+    /** The subjects that the user may subscribe to, plainly or in some queue group. */
+    public PublishRights subscribeRights() {
+        return subscribeRights;
     }
 
     public PublishRights publishRights() {

@@ -3,6 +3,7 @@ package io.penstock.broker.remote;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
@@ -51,7 +52,7 @@ public final class MessageReader {
             return;
         }
         try {
-            envelope.open(origin, account);
+            envelope.open(origin, account, Authority.COMMAND);
             if (gateway) {
                 envelope.setFromRegion();
             } else {
@@ -98,7 +99,9 @@ public final class MessageReader {
                         message.contentLength(),
                         message.tailOffset());
         for (int i = firstQueue; i < message.queueCount(); i++) {
-            envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
+            if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)) {
+                envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
+            }
         }
     }
 

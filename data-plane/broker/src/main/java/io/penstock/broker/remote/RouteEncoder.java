@@ -4,6 +4,7 @@ import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.MessageHead;
+import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Outbox;
 import java.nio.charset.StandardCharsets;
@@ -22,12 +23,14 @@ public final class RouteEncoder {
         Content content = message.content();
         boolean asItCame = content.hasTail()
                 && message.shownSlice().isEmpty()
-                && message.choices().length(place) == 0;
+                && message.choices().length(place) == 0
+                && !AuthorityMark.isNeeded(message);
         Content.Form form = asItCame ? Content.Form.TAIL : Content.Form.WITH_HEADERS;
         byte[] out = outbox.beginMessage(headLength(message, place), content, form);
         int at = tagged ? writeTaggedVerb(message, out, outbox.position()) : writeVerb(message, out, outbox.position());
         int p = writeSubject(message, withAccount, out, at);
-        outbox.endMessage(asItCame ? p : writeArguments(message, place, out, p), content, form);
+        outbox.endMessage(
+                asItCame ? p : writeArguments(message, place, AuthorityMark.isNeeded(message), out, p), content, form);
     }
 
     /** The line that tells a weight, without its line end. */
@@ -54,7 +57,7 @@ public final class RouteEncoder {
     static String head(Envelope message, boolean withAccount, int place) {
         byte[] out = new byte[headLength(message, place)];
         int end = writeArguments(
-                message, place, out, writeSubject(message, withAccount, out, writeVerb(message, out, 0)));
+                message, place, false, out, writeSubject(message, withAccount, out, writeVerb(message, out, 0)));
         return new String(out, 0, end - 2, StandardCharsets.ISO_8859_1);
     }
 
@@ -65,6 +68,7 @@ public final class RouteEncoder {
                 + message.replySlice().length()
                 + message.choices().length(place)
                 + message.leafCluster().length()
+                + AuthorityMark.BYTES
                 + "L%G =  + ".length()
                 + MessageHead.OVERHEAD;
     }
@@ -94,19 +98,31 @@ public final class RouteEncoder {
         return MessageHead.writeToken(message.subjectSlice(), out, p);
     }
 
-    private static int writeArguments(Envelope message, int place, byte[] out, int at) {
+    private static int writeArguments(Envelope message, int place, boolean marked, byte[] out, int at) {
         int p = at;
         if (!message.shownSlice().isEmpty()) {
             out[p++] = '=';
             out[p++] = ' ';
             p = MessageHead.writeToken(message.shownSlice(), out, p);
         }
-        if (message.choices().length(place) > 0) {
+        if (marked || message.choices().length(place) > 0) {
             out[p++] = (byte) (message.replySlice().isEmpty() ? '|' : '+');
             out[p++] = ' ';
         }
         p = MessageHead.writeToken(message.replySlice(), out, p);
-        p = message.choices().copyTo(out, p, place);
+        p = marked
+                ? writeMarkedQueues(message, place, out, p)
+                : message.choices().copyTo(out, p, place);
         return MessageHead.writeSizes(message.content(), message.headersLength() > 0, out, p);
+    }
+
+    /** Older nodes expect a trace mark first and a relay mark last, so the authority follows the trace mark. */
+    private static int writeMarkedQueues(Envelope message, int place, byte[] out, int at) {
+        int names = at + AuthorityMark.BYTES;
+        int end = message.choices().copyTo(out, names, place);
+        int traceBytes = end > names && out[names] == QueueRelay.MARK && out[names + 1] == ' ' ? 2 : 0;
+        System.arraycopy(out, names, out, at, traceBytes);
+        AuthorityMark.write(message, out, at + traceBytes);
+        return end;
     }
 }

@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.RoutedMessage;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.StreamTrace;
@@ -44,6 +45,11 @@ public final class Envelope implements RoutedMessage {
 
     private RoutingAccount account;
     private Origin source;
+    private Authority authority;
+
+    /** Whether its sender is not known to have the right to publish to its reply subject. */
+    private boolean untrustedReply;
+
     private int subjectHash;
     private String subjectText;
 
@@ -79,7 +85,9 @@ public final class Envelope implements RoutedMessage {
     }
 
     /** Begins another message; the caller then fills {@link #replySlice} and {@link #content}. */
-    public void open(Origin from, RoutingAccount in) {
+    public void open(Origin from, RoutingAccount in, Authority granted) {
+        setAuthority(granted);
+        untrustedReply = false;
         if (source != from) {
             source = from;
         }
@@ -94,6 +102,29 @@ public final class Envelope implements RoutedMessage {
         shown.clear();
         queues.clear();
         leafCluster.clear();
+    }
+
+    public Authority authority() {
+        return authority;
+    }
+
+    public void setAuthority(Authority granted) {
+        if (authority != granted) {
+            authority = granted;
+        }
+    }
+
+    public boolean hasUntrustedReply() {
+        return untrustedReply;
+    }
+
+    public void setUntrustedReply(boolean untrusted) {
+        untrustedReply = untrusted;
+    }
+
+    @Override
+    public Authority answerAuthority(Account in) {
+        return AuthorityRules.ofAnswer(reply, untrustedReply || !account.equals(in));
     }
 
     /** Sets a subject that a parser has read and hashed. */
@@ -176,7 +207,8 @@ public final class Envelope implements RoutedMessage {
 
     /** Takes over the message of another envelope. */
     void copy(Envelope from) {
-        open(from.source, from.account);
+        open(from.source, from.account, from.authority);
+        untrustedReply = from.untrustedReply;
         forwarded = from.forwarded;
         mapped = from.mapped;
         fromRegion = from.fromRegion;
@@ -450,30 +482,31 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public int forward(Account to, String newSubject, String newReply) {
-        return forward(to, newSubject, newReply, null, false, null);
+        return forward(to, newSubject, newReply, null, null, null);
     }
 
     @Override
     public int forward(Account to, String newSubject, String newReply, byte[] headers) {
-        return forward(to, newSubject, newReply, headers, false, null);
+        return forward(to, newSubject, newReply, headers, null, null);
     }
 
     @Override
     public int forward(Account to, String newSubject, String newReply, byte[] headers, MessageTrace continued) {
-        return forward(to, newSubject, newReply, headers, false, continued);
+        return forward(to, newSubject, newReply, headers, null, continued);
     }
 
     @Override
-    public int relay(Account to, String route, String newReply) {
-        return forward(to, route, newReply, null, true, null);
+    public int relay(Account to, String route, Authority granted) {
+        return forward(to, route, reply(), null, granted, null);
     }
 
+    /** @param relayedAs the authority of an answer that returns through an import; null for any other message */
     private int forward(
             Account to,
             String newSubject,
             String newReply,
             byte[] headers,
-            boolean keepsShown,
+            Authority relayedAs,
             MessageTrace continued) {
         boolean endsTrace = trace != null && continued == null && !to.equals(account);
         if (endsTrace && trace.isOnly()) {
@@ -489,9 +522,13 @@ public final class Envelope implements RoutedMessage {
             next.forwarded = true;
             next.leafCluster.clear();
             next.fromRegion = false;
-            if (!keepsShown) {
+            if (relayedAs == null) {
                 next.shown.clear();
+                next.setAuthority(authority == Authority.FOREIGN_ACK ? Authority.COMMAND : authority);
+            } else {
+                next.setAuthority(relayedAs);
             }
+            next.untrustedReply |= newReply != null && !to.equals(account);
             // The other nodes have not seen the message in that account, so it starts there as this node's own.
             if (source instanceof Origin.Remote remote) {
                 next.source = asInternal(remote);

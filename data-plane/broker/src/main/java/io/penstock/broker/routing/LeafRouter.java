@@ -64,6 +64,7 @@ final class LeafRouter {
         // Each node of a spoke has a link of its own, which the publisher's node has served.
         return !message.isHidden()
                 && !link.endpoint().isClosed()
+                && (link.subject() == null || AuthorityRules.maySend(message, link.subject()))
                 && !(message.isRemote() && link.endpoint().isSpoke())
                 && (link.cluster() == null || !message.cameFrom(link.cluster()));
     }

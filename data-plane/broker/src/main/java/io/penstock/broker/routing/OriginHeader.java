@@ -20,9 +20,13 @@ import java.util.List;
  */
 final class OriginHeader {
     private static final String NAME = "Nats-Request-Info";
-    /** The requests that can make the server store messages for their sender, and so need the sender's rights. */
+    /** The requests that can make the server store or deliver messages for their sender, and so need the sender's rights. */
     private static final List<String> NEED_RIGHTS = List.of(
-            ".API.CONSUMER.CREATE.", ".API.CONSUMER.DURABLE.", ".API.CONSUMER.REDRIVE.", ".API.STREAM.RESTORE.");
+            ".API.CONSUMER.CREATE.",
+            ".API.CONSUMER.DURABLE.",
+            ".API.CONSUMER.REDRIVE.",
+            ".API.STREAM.RESTORE.",
+            ".API.STREAM.SNAPSHOT.");
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -64,16 +68,20 @@ final class OriginHeader {
         put(info, "name_tag", origin.nameTag());
         put(info, "kind", origin.kind());
         if (NEED_RIGHTS.stream().anyMatch(subject::contains)) {
-            ObjectNode rights =
-                    info.putObject("pub").put("needs_allow", origin.rights().needsAllow());
-            origin.rights().allow().forEach(rights.putArray("allow")::add);
-            origin.rights().deny().forEach(rights.putArray("deny")::add);
+            put(info, "pub", origin.rights());
+            put(info, "sub", origin.subscribeRights());
         }
         return HeaderBlock.with(headers, NAME, info.toString());
     }
 
     static byte[] removeFrom(byte[] headers) {
         return HeaderBlock.first(headers, NAME) == null ? headers : HeaderBlock.with(headers, NAME, null);
+    }
+
+    private static void put(ObjectNode info, String field, PublishRights rights) {
+        ObjectNode lists = info.putObject(field).put("needs_allow", rights.needsAllow());
+        rights.allow().forEach(lists.putArray("allow")::add);
+        rights.deny().forEach(lists.putArray("deny")::add);
     }
 
     private static PublishRights rights(JsonNode rights) {
@@ -118,7 +126,8 @@ final class OriginHeader {
                     info.path("name_tag").asText(),
                     start.getEpochSecond() * 1_000_000_000L + start.getNano(),
                     info.path("rtt").asLong(),
-                    rights(info.path("pub")));
+                    rights(info.path("pub")),
+                    info.has("sub") ? rights(info.path("sub")) : PublishRights.ALL);
         } catch (JsonProcessingException | DateTimeParseException e) {
             return otherwise;
         }

@@ -71,6 +71,9 @@ public final class Router {
             return 0;
         }
         lane.spend(1);
+        if (!AuthorityRules.maySend(message, message.subjectSlice())) {
+            return 0;
+        }
         message.takeHoldMark();
         int receivers = deliverAll(message, message.account().graph().plan(lane, message));
         if (receivers == 0 && message.held() != null) {
@@ -229,6 +232,7 @@ public final class Router {
     private static boolean isImportedAsReserved(Envelope message, DeliveryPlan.Hop hop) {
         Slice subject = hop.subject() == null ? message.subjectSlice() : hop.subject();
         return ManagementSubjects.isInbox(subject)
+                || !AuthorityRules.maySend(message, subject)
                 || (SystemSubjects.isReserved(hop.sub().original().account(), subject)
                         && !message.account().isSystem());
     }
@@ -304,6 +308,7 @@ public final class Router {
 
     private int deliverToHandler(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Handler target) {
         if ((target.scope() == SubscriptionTarget.Scope.NODE && message.isRemote())
+                || !AuthorityRules.mayHandle(message, hop.sub(), target.function())
                 || hop.sub().claim(false) == Claim.REFUSED) {
             return 0;
         }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
-import io.penstock.broker.Management;
 import io.penstock.broker.RoutedMessage;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
@@ -114,9 +114,6 @@ final class LatencyTracker {
     }
 
     private void publish(Measurement measurement, Outcome outcome, ObjectNode responder, long service, long taken) {
-        if (Management.isInbox(settings.subject())) {
-            return;
-        }
         ObjectNode metric = JSON.createObjectNode();
         metric.put("type", TYPE);
         metric.put("id", EventIds.next());
@@ -144,7 +141,11 @@ final class LatencyTracker {
         metric.put("total", measurement.requesterRoundTrip() + taken);
         InternalClient client = exporter.internalClient(ConnectionKind.ACCOUNT);
         boolean _ = client.publish(
-                settings.subject(), null, NO_HEADERS, metric.toString().getBytes(StandardCharsets.UTF_8));
+                Authority.DATA,
+                settings.subject(),
+                null,
+                NO_HEADERS,
+                metric.toString().getBytes(StandardCharsets.UTF_8));
         client.flush();
     }
 }

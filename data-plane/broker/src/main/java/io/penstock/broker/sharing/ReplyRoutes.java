@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.LatencyTracker.Measurement;
 import io.penstock.broker.sharing.LatencyTracker.Outcome;
@@ -40,6 +41,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
     private static final class Route {
         final Account requester;
         final String reply;
+        final Authority authority;
         final boolean single;
         final long thresholdNanos;
         // Both null when the request is not measured.
@@ -50,6 +52,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
         Route(
                 Account requester,
                 String reply,
+                Authority authority,
                 boolean single,
                 long thresholdNanos,
                 long now,
@@ -57,6 +60,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
                 Measurement measurement) {
             this.requester = requester;
             this.reply = reply;
+            this.authority = authority;
             this.single = single;
             this.thresholdNanos = thresholdNanos;
             this.deadline = now + thresholdNanos;
@@ -101,19 +105,21 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
     }
 
     /** As the other, without measuring. */
-    String open(Account requester, String reply, ResponseType type, Duration threshold) {
-        return open(requester, reply, type, threshold, null, null);
+    String open(Account requester, String reply, Authority authority, ResponseType type, Duration threshold) {
+        return open(requester, reply, authority, type, threshold, null, null);
     }
 
     /**
      * A reply subject in the exporting account that leads to {@code reply} in the requester's.
      *
+     * @param authority what an answer may cause there, whoever sends it
      * @param measurement what the answer ends, or null
      * @return null when too many wait for an answer, or the requester is refused the memory
      */
     String open(
             Account requester,
             String reply,
+            Authority authority,
             ResponseType type,
             Duration threshold,
             LatencyTracker latency,
@@ -124,6 +130,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
         Route route = new Route(
                 requester,
                 reply,
+                authority,
                 type == ResponseType.SINGLETON,
                 threshold.toNanos(),
                 nanoTime.getAsLong(),
@@ -143,6 +150,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
             String subject,
             Account requester,
             String reply,
+            Authority authority,
             ExportSpec export,
             LatencyTracker latency,
             Measurement measurement) {
@@ -151,11 +159,11 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
                 ? pulls.open(
                         requester,
                         reply,
-                        routes -> routes.open(requester, reply, export.responseType(), export.threshold()))
+                        routes -> routes.open(requester, reply, authority, export.responseType(), export.threshold()))
                 : null;
         return watched != null
                 ? watched
-                : open(requester, reply, export.responseType(), export.threshold(), latency, measurement);
+                : open(requester, reply, authority, export.responseType(), export.threshold(), latency, measurement);
     }
 
     /** The route of a pull is not found here; it ends with its inbox or its threshold. */
@@ -184,7 +192,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
             remove(token);
         }
         route.deadline = nanoTime.getAsLong() + route.thresholdNanos;
-        int reached = message.relay(route.requester, route.reply, message.reply());
+        int reached = message.relay(route.requester, route.reply, route.authority);
         if (route.measurement != null) {
             route.latency.answered(route.measurement, message, reached > 0 ? Outcome.ANSWERED : Outcome.REQUESTER_GONE);
         }

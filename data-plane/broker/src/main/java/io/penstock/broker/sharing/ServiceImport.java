@@ -6,6 +6,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.LatencyTracker.Outcome;
 import io.penstock.broker.tracing.MessageTrace;
@@ -90,7 +91,8 @@ final class ServiceImport implements MessageTarget, Wiring {
             }
             return carry(message, mapped, reply, headers);
         }
-        String routed = replies.openFor(mapped, importer, reply, export, latency, measurement);
+        String routed = replies.openFor(
+                mapped, importer, reply, message.answerAuthority(importer), export, latency, measurement);
         int reached = routed == null ? 0 : carry(message, mapped, routed, headers);
         if (reached == 0 && routed != null) {
             replies.cancel(routed);
@@ -111,7 +113,7 @@ final class ServiceImport implements MessageTarget, Wiring {
         MessageTrace trace = message.trace();
         String back = trace == null || !export.allowTrace()
                 ? null
-                : replies.open(importer, trace.destination(), ResponseType.STREAM, TRACE_PATIENCE);
+                : replies.open(importer, trace.destination(), Authority.DATA, ResponseType.STREAM, TRACE_PATIENCE);
         if (back == null) {
             return message.forward(exporter, subject, reply, headers);
         }

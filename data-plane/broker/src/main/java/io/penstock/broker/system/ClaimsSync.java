@@ -3,6 +3,7 @@ package io.penstock.broker.system;
 import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.region.GatewaySnapshot;
 import io.penstock.broker.resolver.AccountDirectory;
@@ -126,7 +127,7 @@ final class ClaimsSync implements ClusterView.Listener {
     private void ask(String server, ClaimsDigest own, int attempts) {
         try {
             String answers = answersSubject(broker.identity().id());
-            boolean asked = client.publish(packSubject(server), answers, EMPTY, own.encode());
+            boolean asked = client.publish(Authority.COMMAND, packSubject(server), answers, EMPTY, own.encode());
             client.flush();
             // Its interest in the question may still be on its way.
             if (!asked && attempts > 1) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.tracing.ContentEncoding;
 import java.nio.charset.StandardCharsets;
@@ -41,16 +42,13 @@ final class ReplySender {
         }
         ContentEncoding encoding =
                 question.acceptsGzip() && body.length > 0 ? ContentEncoding.GZIP : ContentEncoding.PLAIN;
-        publish(question.account(), question.reply(), encoding.headers(), encoding.encode(body));
+        publish(question.account(), Authority.REPLY, question.reply(), null, encoding.headers(), encoding.encode(body));
     }
 
-    static void publish(Account account, String subject, byte[] headers, byte[] body) {
-        publish(account, subject, null, headers, body);
-    }
-
-    static void publish(Account account, String subject, String reply, byte[] headers, byte[] body) {
+    static void publish(
+            Account account, Authority authority, String subject, String reply, byte[] headers, byte[] body) {
         InternalClient client = account.internalClient(ConnectionKind.SYSTEM);
-        client.publish(subject, reply, headers, body);
+        client.publish(authority, subject, reply, headers, body);
         client.flush();
     }
 

@@ -10,6 +10,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.ratelimit.RateLimit;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -75,7 +76,7 @@ final class SystemEvents implements BrokerEvents {
 
     private static void publish(Account account, String subject, Supplier<ObjectNode> body) {
         if (account != null && account.hasInterest(subject)) {
-            ReplySender.publish(account, subject, NO_HEADERS, Json.bytes(body.get()));
+            ReplySender.publish(account, Authority.DATA, subject, null, NO_HEADERS, Json.bytes(body.get()));
         }
     }
 
@@ -85,12 +86,12 @@ final class SystemEvents implements BrokerEvents {
         String subject = accountSubject(connection.account(), event);
         if (system != null && system.hasInterest(subject)) {
             String reply = connection.identity().management() ? Management.INBOX_PREFIX + "event" : null;
-            ReplySender.publish(system, subject, reply, NO_HEADERS, Json.bytes(body.get()));
+            ReplySender.publish(system, Authority.DATA, subject, reply, NO_HEADERS, Json.bytes(body.get()));
         }
         if (!connection.identity().management() && watchesItself(connection.account(), event)) {
             ObjectNode own = body.get();
             own.withObjectProperty("client").remove("jwt");
-            ReplySender.publish(connection.account(), subject, NO_HEADERS, Json.bytes(own));
+            ReplySender.publish(connection.account(), Authority.DATA, subject, null, NO_HEADERS, Json.bytes(own));
         }
     }
 

@@ -5,6 +5,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.system.ServerInfo;
@@ -85,7 +86,7 @@ public final class MessageTraces {
         message.startTrace(MessageTrace.start(
                 server, ingress, destination, account.memory().subscriptions(), (block, body) -> {
                     InternalClient client = account.internalClient(ConnectionKind.ACCOUNT);
-                    client.publish(destination, null, block, body);
+                    client.publish(Authority.DATA, destination, null, block, body);
                     client.flush();
                 }));
         return new Verdict.Route();

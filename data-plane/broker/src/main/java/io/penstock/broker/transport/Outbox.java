@@ -3,6 +3,7 @@ package io.penstock.broker.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.internal.Authority;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,7 +48,7 @@ public final class Outbox {
 
     private int messages;
     private long messageBytes;
-    private List<String> replies;
+    private List<AllowedReply> replies;
 
     Outbox(SocketConnection connection, Backlog backlog, Lane lane) {
         this.backlog = backlog;
@@ -105,11 +106,11 @@ public final class Outbox {
     }
 
     /** Notes a reply subject that the receiver may publish to; before the message that carries it. */
-    public void addReply(String reply) {
+    public void addReply(String reply, Authority authority) {
         if (replies == null) {
             replies = new ArrayList<>();
         }
-        replies.add(reply);
+        replies.add(new AllowedReply(reply, authority));
     }
 
     /** Adds whole operations that are no message. */

@@ -24,7 +24,7 @@ public final class Transfer {
     private final MemoryShare share;
     private final List<ByteBuf> parts = new ArrayList<>(2);
     private List<SharedBuffer.Charge> shared;
-    private List<String> replies;
+    private List<AllowedReply> replies;
 
     private int size;
     private int messages;
@@ -93,12 +93,12 @@ public final class Transfer {
     }
 
     /** Ends the filling. */
-    void complete(int messageCount, long bytesOfMessages, List<String> replySubjects) {
+    void complete(int messageCount, long bytesOfMessages, List<AllowedReply> replySubjects) {
         messages = messageCount;
         messageBytes = bytesOfMessages;
         replies = replySubjects;
         for (int i = 0; replies != null && i < replies.size(); i++) {
-            overhead += 48 + replies.get(i).length();
+            overhead += 72 + replies.get(i).subject().length();
         }
         if (overhead > 0) {
             charge(0);
@@ -121,7 +121,7 @@ public final class Transfer {
     }
 
     /** Reply subjects that the receiver may answer by its response permission; null for none. */
-    public List<String> replies() {
+    public List<AllowedReply> replies() {
         return replies;
     }
 

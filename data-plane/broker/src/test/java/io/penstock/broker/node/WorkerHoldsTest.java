@@ -8,6 +8,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
@@ -73,7 +74,7 @@ class WorkerHoldsTest {
             hub.users.add("reader", "A", new Permissions(noAcks, SubjectPermission.ALL, null), UserLimits.UNLIMITED);
             Account a = hub.account(0, "A");
             Account b = hub.account(0, "B");
-            var _ = a.subscribe("in", null, message -> message.relay(b, "in", message.reply()));
+            var _ = a.subscribe("in", null, message -> message.relay(b, "in", Authority.REPLY));
             List<RawClient> receivers = List.of(
                     hub.client(0, "a", ">"),
                     hub.client(0, "a", "*"),

@@ -10,6 +10,7 @@ import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthConfigException;
 import io.penstock.broker.auth.AuthorizationConfig;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.testing.TestingBroker;
@@ -337,8 +338,10 @@ class SharingTest {
                 ReplyRoutes routes = new ReplyRoutes(exporter, now::get)) {
             b.send("SUB inbox.* 1");
             b.flush();
-            String kept = routes.open(requester, "inbox.kept", ResponseType.STREAM, Duration.ofSeconds(5));
-            String late = routes.open(requester, "inbox.late", ResponseType.SINGLETON, Duration.ofSeconds(5));
+            String kept =
+                    routes.open(requester, "inbox.kept", Authority.REPLY, ResponseType.STREAM, Duration.ofSeconds(5));
+            String late = routes.open(
+                    requester, "inbox.late", Authority.REPLY, ResponseType.SINGLETON, Duration.ofSeconds(5));
             now.addAndGet(Duration.ofSeconds(4).toNanos());
             s.publish(kept, "", "1");
             s.flush();

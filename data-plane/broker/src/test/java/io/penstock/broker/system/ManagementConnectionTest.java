@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.Restriction;
@@ -263,9 +264,9 @@ class ManagementConnectionTest {
         for (String block : List.of("NATS/1.0\r\n" + FORGED + "\r\n\r\n", FORGED + "\r\n\r\n")) {
             tenant.send("HPUB " + API + " " + block.length() + " " + block.length() + "\r\n" + block);
             assertThat(asked.poll(60, TimeUnit.SECONDS).kind()).isEqualTo("Client");
-            // A stream's republish sends a client's headers as the server's own.
+            // Nor does a request of the server pass such headers on.
             InternalClient stream = in(one).internalClient(ConnectionKind.JETSTREAM);
-            stream.publish(API, null, block.getBytes(StandardCharsets.US_ASCII), new byte[0]);
+            stream.publish(Authority.COMMAND, API, null, block.getBytes(StandardCharsets.US_ASCII), new byte[0]);
             stream.flush();
             assertThat(asked.poll(60, TimeUnit.SECONDS).management()).isFalse();
         }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -42,22 +43,32 @@ public final class AccountContext {
         quotas.limitsChanged();
     }
 
-    /** Publishes at the end of the turn. */
+    /** Sends an answer or a status at the end of the turn. */
     public boolean send(String subject, String reply, byte[] headers, byte[] payload) {
+        return send(Authority.REPLY, subject, reply, headers, payload);
+    }
+
+    /** Sends a request or an ack of the server itself. A user must not be able to choose the subject. */
+    public boolean request(String subject, String reply, byte[] headers, byte[] payload) {
+        return send(Authority.COMMAND, subject, reply, headers, payload);
+    }
+
+    public boolean send(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
         if (client == null) {
             return false;
         }
         loop.touched(client);
-        return client.publish(subject, reply, headers, payload);
+        return client.publish(authority, subject, reply, headers, payload);
     }
 
     /** Hands a stream's message to the subscribers of {@code route} at the end of the turn. */
-    public Outcome deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+    public Outcome deliver(
+            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
         if (client == null) {
             return Outcome.NO_RECEIVER;
         }
         loop.touched(client);
-        return client.offer(route, subject, reply, headers, payload);
+        return client.offer(authority, route, subject, reply, headers, payload);
     }
 
     public boolean hasInterest(String subject) {
@@ -119,6 +130,10 @@ public final class AccountContext {
     /** Whether a failover mirror has replaced this stream, or its promotion is under way. */
     public boolean isFailedOver(StreamConfig stream) {
         return Standing.takesName(remote().standing(stream).successor(), stream);
+    }
+
+    public boolean isManaged() {
+        return limits != null && limits.managed();
     }
 
     /** What the operator forbids the account. */

@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.Replica;
@@ -78,7 +79,7 @@ public final class Advisories {
         }
         if (client != null) {
             context.touched(client);
-            client.publish(subject, null, Headers.NONE, JetStreamJson.write(node));
+            client.publish(Authority.DATA, subject, null, Headers.NONE, JetStreamJson.write(node));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.routing.AuthorityRules;
+import io.penstock.broker.transport.Slice;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePositions;
@@ -14,6 +16,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerSource;
 import io.penstock.protocol.jetstream.StreamSource;
 import io.penstock.protocol.jetstream.SubjectTransformConfig;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -250,7 +253,7 @@ final class SourceRules {
                 throw JsError.STREAM_INVALID_CONFIG.raise("stream external api prefix \"" + external.api()
                         + "\" must be a valid subject without wildcards");
             }
-            if (Management.isInbox(external.api() + ".")) {
+            if (isReserved(external.api())) {
                 throw JsError.STREAM_INVALID_CONFIG.raise(
                         "stream external api prefix \"" + external.api() + "\" is reserved");
             }
@@ -258,5 +261,14 @@ final class SourceRules {
                 throw JsError.STREAM_EXTERNAL_API_OVERLAP.raise(API, API);
             }
         }
+    }
+
+    /** The server sends its own requests to this prefix, so it must not be the start of an ack or of another request. */
+    private static boolean isReserved(String api) {
+        Slice prefix = new Slice();
+        prefix.set((api + ".").getBytes(StandardCharsets.UTF_8));
+        return Management.isInbox(api + ".")
+                || AuthorityRules.isAck(prefix)
+                || (AuthorityRules.isService(prefix) && !api.matches("\\$JS\\.(API|[^.]+\\.API|API\\.[^.]+)"));
     }
 }

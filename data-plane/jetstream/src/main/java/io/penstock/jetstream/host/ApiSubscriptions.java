@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
@@ -88,7 +89,8 @@ final class ApiSubscriptions {
     }
 
     private static void republish(InternalClient client, String subject, InboundMessage message) {
-        client.publish(subject, message.reply(), Messages.headers(message), Messages.payload(message));
+        client.publish(
+                Authority.COMMAND, subject, message.reply(), Messages.headers(message), Messages.payload(message));
         client.flush();
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Management;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
@@ -252,7 +253,7 @@ final class RegionCalls {
             refuse(client, asked, request, null);
         } else if (!reachable(region)) {
             refuse(client, asked, request, region);
-        } else if (!client.publish(call(region), SEAL, Headers.NONE, request.encode())) {
+        } else if (!client.publish(Authority.COMMAND, call(region), SEAL, Headers.NONE, request.encode())) {
             if (early.incrementAndGet() <= MAX_EARLY_CALLS) {
                 control.execute(() -> loadAndSend(account, client, early, region, asked, request));
             } else {
@@ -274,7 +275,7 @@ final class RegionCalls {
         rpc.ask(region, RegionChanges.LOAD, account.name(), Boolean.class, WAIT_NANOS, _ -> {});
         awaitInterest(client, call(region), () -> {
             early.decrementAndGet();
-            if (!client.publish(call(region), SEAL, Headers.NONE, request.encode())) {
+            if (!client.publish(Authority.COMMAND, call(region), SEAL, Headers.NONE, request.encode())) {
                 refuse(client, asked, request, region);
             }
             client.flush();
@@ -315,7 +316,7 @@ final class RegionCalls {
 
     /** Answers false when the region cannot be reached. */
     boolean send(HostedAccount account, String region, Request request) {
-        return reachable(region) && account.send(call(region), SEAL, Headers.NONE, request.encode());
+        return reachable(region) && account.context().request(call(region), SEAL, Headers.NONE, request.encode());
     }
 
     /** Has another region answer the client, or tells the client why it cannot. */

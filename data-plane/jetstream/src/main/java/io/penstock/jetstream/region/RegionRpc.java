@@ -1,5 +1,6 @@
 package io.penstock.jetstream.region;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Advisories;
@@ -100,7 +101,7 @@ final class RegionRpc {
 
     private boolean send(String subject, String reply, Object message) {
         control.context().touched(system);
-        return system.publish(subject, reply, Headers.NONE, JetStreamJson.write(message));
+        return system.publish(Authority.COMMAND, subject, reply, Headers.NONE, JetStreamJson.write(message));
     }
 
     private static <T> T read(byte[] body, Class<T> type) {

@@ -101,7 +101,7 @@ final class Handshake {
         }));
         ConsumerRequest.Message request =
                 requests.create(start(), level, probing ? "" : last().identity(), deliverToken);
-        if (!stream.account().send(request.subject(), inbox, request.headers(), request.body())) {
+        if (!stream.account().request(request.subject(), inbox, request.headers(), request.body())) {
             noResponders();
         }
     }
@@ -172,7 +172,7 @@ final class Handshake {
         if (level >= ConsumerRequest.SOURCING_LEVEL && requests.ignoredSourcing(consumer)) {
             level = ConsumerRequest.SOURCING_LEVEL - 1;
             ask();
-            stream.account().send(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
+            stream.account().request(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
             return;
         }
         SourcePosition last = last();
@@ -204,7 +204,7 @@ final class Handshake {
                 && !consumer.acknowledged()
                 && origin != null
                 && origin.retention() != RetentionPolicy.LIMITS) {
-            stream.account().send(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
+            stream.account().request(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
         }
     }
 
@@ -244,7 +244,7 @@ final class Handshake {
     void discard(ConsumerRequest.Created consumer) {
         String subject = requests.discardSubject(consumer);
         if (subject != null) {
-            stream.account().send(subject, "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
+            stream.account().request(subject, "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
         }
     }
 

@@ -23,7 +23,7 @@ final class SilenceProbe {
     }
 
     void send() {
-        stream.account().send(request.subject(), inbox, request.headers(), request.body());
+        stream.account().request(request.subject(), inbox, request.headers(), request.body());
     }
 
     boolean answered() {

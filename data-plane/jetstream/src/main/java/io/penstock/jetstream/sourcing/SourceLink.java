@@ -235,7 +235,7 @@ final class SourceLink {
         flowReply = request.reply();
         String lines = "Nats-Last-Consumer: " + request.consumerSequence() + "\r\nNats-Last-Stream: "
                 + request.streamSequence() + "\r\n";
-        stream.account().send(request.reply(), null, Headers.of(lines), Headers.NONE);
+        stream.account().request(request.reply(), null, Headers.of(lines), Headers.NONE);
         if (flowAnswers >= MAX_FLOW_ANSWERS) {
             originStall =
                     new Stall(Stall.Reason.FLOW_CONTROL_UNANSWERED, JsError.SOURCE_CONSUMER_FLOW_CONTROL_STALLED.of());

@@ -171,7 +171,7 @@ public final class SourceLinks implements StreamFeature {
         if (failedOver) {
             return;
         }
-        stream.account().send(subject, "$JSC.R." + Handshake.token(stream), Headers.NONE, Headers.NONE);
+        stream.account().request(subject, "$JSC.R." + Handshake.token(stream), Headers.NONE, Headers.NONE);
     }
 
     /** Null while the source is not at work. */

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.broker.Management;
+import io.penstock.broker.internal.Authority;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
@@ -73,7 +73,7 @@ final class Republisher {
             return;
         }
         String subject = transform.apply(result.subject, account.loopContext().random()::nextInt);
-        if (subject == null || Management.isInbox(subject)) {
+        if (subject == null) {
             return;
         }
         boolean headersOnly = stream.config().republish().headersOnly();
@@ -81,6 +81,7 @@ final class Republisher {
                 + "\r\nNats-Sequence: " + result.sequence + "\r\nNats-Time-Stamp: " + GoTime.format(result.timestamp)
                 + "\r\nNats-Last-Sequence: " + result.previousOnSubject + "\r\n"
                 + (headersOnly ? "Nats-Msg-Size: " + payload.length + "\r\n" : "");
-        account.send(subject, null, Headers.append(headers, lines), headersOnly ? Headers.NONE : payload);
+        account.send(
+                Authority.DATA, subject, null, Headers.append(headers, lines), headersOnly ? Headers.NONE : payload);
     }
 }

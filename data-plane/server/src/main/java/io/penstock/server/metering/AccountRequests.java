@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class AccountRequests implements Requests {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         open.put(reply, answer);
         try {
-            boolean heard = client.publish(subject, reply, headers, payload);
+            boolean heard = client.publish(Authority.COMMAND, subject, reply, headers, payload);
             client.flush();
             if (!heard) {
                 throw new StreamException("no responders for " + subject);

@@ -125,7 +125,9 @@ final class SkippedRequests {
     private static long bytes(MessageOrigin from) {
         return lengths(from.user(), from.name(), from.language(), from.version(), from.jwt(), from.nameTag())
                 + bytes(from.rights().allow())
-                + bytes(from.rights().deny());
+                + bytes(from.rights().deny())
+                + bytes(from.subscribeRights().allow())
+                + bytes(from.subscribeRights().deny());
     }
 
     private static long bytes(List<String> patterns) {

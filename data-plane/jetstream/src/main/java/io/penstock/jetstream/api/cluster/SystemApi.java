@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
@@ -259,7 +260,8 @@ public final class SystemApi {
                 .put("server", name)
                 .put("server_id", ClusterViews.shortName(name))
                 .put("cluster", settings.cluster());
-        client.publish("$JS.EVENT.ADVISORY.SERVER.REMOVED", null, Headers.NONE, JetStreamJson.write(advisory));
+        client.publish(
+                Authority.DATA, "$JS.EVENT.ADVISORY.SERVER.REMOVED", null, Headers.NONE, JetStreamJson.write(advisory));
         client.flush();
     }
 
@@ -275,7 +277,7 @@ public final class SystemApi {
         if (!host.options().domain().isEmpty()) {
             advisory.put("domain", host.options().domain());
         }
-        heard.publish(subject, null, Headers.NONE, JetStreamJson.write(advisory));
+        heard.publish(Authority.DATA, subject, null, Headers.NONE, JetStreamJson.write(advisory));
         heard.flush();
     }
 

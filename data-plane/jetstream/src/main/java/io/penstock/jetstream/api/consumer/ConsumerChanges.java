@@ -13,6 +13,7 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
+import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
@@ -36,6 +37,7 @@ import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -197,7 +199,10 @@ public final class ConsumerChanges {
         ConsumerConfig stored = existing == null ? null : existing.config();
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(merged), parent, request.pedantic());
-        ConsumerConfig config = rules.check(merged);
+        ConsumerConfig checked = rules.check(merged);
+        ConsumerConfig config = account.context().isManaged()
+                ? DeliverRights.apply(call.origin(), account.name(), call.askedName(stream.name()), stored, checked)
+                : checked;
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
@@ -502,6 +507,11 @@ public final class ConsumerChanges {
             checkReset(stream, consumer.config(), request.seq());
         }
         ConsumerConfig config = consumer.config();
+        if (SourcingConsumers.isFromCopy(call) && config.ackPolicy() != AckPolicy.FLOW_CONTROL) {
+            // Any consumer can be named in a source. The copy reads the ack policy from this answer and gives up.
+            ConsumerInfos.ofOne(call, RESET, stream, name, info -> Responder.ok(call, RESET, info));
+            return;
+        }
         proposeReset(stream, consumer, request.seq(), Calls.waiter(call, result -> {
             if (!(result instanceof ApplyResult.Count sequence)) {
                 Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.consumer;
 
+import io.penstock.broker.ConnectionKind;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -131,5 +132,11 @@ public final class SourcingConsumers {
                     error.errCode(),
                     error.description() + ": a stream may have " + places + " direct and sourcing consumers"));
         }
+    }
+
+    /** Whether a mirror or source sent the request. */
+    static boolean isFromCopy(ApiCall call) {
+        return (call.reply() != null && call.reply().startsWith("$JSC.R."))
+                || (call.origin() != null && call.origin().kind().equals(ConnectionKind.JETSTREAM.text()));
     }
 }

@@ -21,6 +21,7 @@ import io.penstock.jetstream.backup.SnapshotRequest;
 import io.penstock.jetstream.backup.Snapshots;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
+import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
@@ -78,6 +79,14 @@ public final class BackupRequests {
         boolean reserved = Management.isApi(route) || (Management.isInbox(route) && !call.trusted());
         if (reserved || !Subjects.isValidLiteral(route)) {
             throw JsError.SNAPSHOT_DELIVER_SUBJECT_INVALID.raise();
+        }
+        if (stream.account().isManaged()) {
+            DeliverRights.check(
+                    call.origin(),
+                    call.account().name(),
+                    name,
+                    request.deliverSubject(),
+                    JsError.SNAPSHOT_DELIVER_SUBJECT_INVALID);
         }
         snapshots.begin(
                 call.origin(),

@@ -57,7 +57,7 @@ public final class LetterCalls {
         ByteWriter body = new ByteWriter(256);
         request.write(body);
         String reply = inbox + ++calls;
-        boolean heard = account.send(SUBJECT + Subjects.fromUtf8(stream), reply, Headers.NONE, body.toBytes());
+        boolean heard = account.request(SUBJECT + Subjects.fromUtf8(stream), reply, Headers.NONE, body.toBytes());
         LetterReply silence =
                 new LetterReply(LetterReply.Status.UNANSWERED, "stream " + stream + " does not answer", Headers.NONE);
         call = new Call(

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
@@ -294,7 +295,7 @@ public final class Delivery {
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
         if (push != null) {
-            Outcome outcome = outlet.deliver(push.subject(), out, deliveries);
+            Outcome outcome = outlet.deliver(push.authority(), push.subject(), out, deliveries);
             // A mirror or source must not pass over a message.
             if (outcome == Outcome.WITHHELD
                     && ConsumerRules.counts(config())
@@ -315,8 +316,8 @@ public final class Delivery {
                 waiter != null;
                 waiter = pulls.next(unnamed, backlog, now)) {
             Outgoing named = out.renamed(subjectNames, waiter.names());
-            Outcome outcome =
-                    outlet.deliver(waiter.reply(), named.pinned(pulls.pin().id()), deliveries);
+            Outcome outcome = outlet.deliver(
+                    Authority.REPLY, waiter.reply(), named.pinned(pulls.pin().id()), deliveries);
             if (outcome == Outcome.WITHHELD) {
                 return withheld(message, again, now);
             }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
@@ -68,8 +69,8 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
     }
 
     /** Hands it to the subscribers of {@code route}. */
-    Outcome deliver(AccountContext account, String route) {
-        return account.deliver(route, subject, reply, headers, payload);
+    Outcome deliver(AccountContext account, Authority authority, String route) {
+        return account.deliver(authority, route, subject, reply, headers, payload);
     }
 
     /** What it counts for in limits of bytes. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
@@ -22,7 +23,7 @@ final class Outlet {
     private static final int ITEM_BYTES = 160;
 
     /** @param mark null unless the message is to be held */
-    private record Item(String route, Outgoing message, HoldMark mark) {}
+    private record Item(Authority authority, String route, Outgoing message, HoldMark mark) {}
 
     private final AccountContext account;
     private final ProgressWriter progress;
@@ -40,17 +41,17 @@ final class Outlet {
     }
 
     /** If the message is received, the caller notes the delivery within this turn. */
-    Outcome deliver(String route, Outgoing plain, int deliveries) {
+    Outcome deliver(Authority authority, String route, Outgoing plain, int deliveries) {
         ConsumerFeatures features = progress.features();
         HoldMark mark = features.holds() ? mark(plain, deliveries) : null;
         Outgoing message = mark == null ? plain : plain.marked(mark);
         if (waitingBytes == 0 && features.keyToken() == 0) {
-            return message.deliver(account, route);
+            return message.deliver(account, authority, route);
         }
         if (!account.hasInterest(route)) {
             return Outcome.NO_RECEIVER;
         }
-        queue(new Item(route, message, mark));
+        queue(new Item(authority, route, message, mark));
         return Outcome.RECEIVED;
     }
 
@@ -69,7 +70,7 @@ final class Outlet {
         if (waitingBytes == 0) {
             account.send(route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE), null));
+            queue(new Item(Authority.REPLY, route, new Outgoing(route, reply, headers, Headers.NONE), null));
         }
     }
 
@@ -94,10 +95,10 @@ final class Outlet {
 
     private void send(Item item) {
         waitingBytes -= bytes(item);
-        Outcome outcome = item.message.deliver(account, item.route);
+        Outcome outcome = item.message.deliver(account, item.authority, item.route);
         if (outcome == Outcome.NO_RECEIVER && item.mark != null) {
             // The worker left while the message waited for the log.
-            account.send(item.message.reply(), null, Headers.NONE, item.mark.nak(false));
+            account.request(item.message.reply(), null, Headers.NONE, item.mark.nak(false));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
@@ -34,6 +36,7 @@ final class PushDelivery {
     private final AccountContext account;
     private final Outlet outlet;
     private String subject;
+    private Authority authority;
     private InternalSubscription watch;
     private boolean active;
     private long inactiveSince = Long.MIN_VALUE;
@@ -59,9 +62,14 @@ final class PushDelivery {
         this.outlet = outlet;
     }
 
+    Authority authority() {
+        return authority;
+    }
+
     void start() {
         ConsumerConfig config = progress.live().config();
         subject = Subjects.fromUtf8(config.deliverSubject());
+        authority = DeliverRights.authority(config);
         lastSent = context.loop().steady();
         String watched = subject;
         active = account.hasInterest(watched);

@@ -23,7 +23,7 @@ public final class WithdrawnPull {
         byte[] body = waiter.isCount()
                 ? Integer.toString(waiter.left()).getBytes(StandardCharsets.US_ASCII)
                 : JetStreamJson.write(waiter.remainder(now));
-        if (!account.send(subject, waiter.reply(), Headers.NONE, body)) {
+        if (!account.request(subject, waiter.reply(), Headers.NONE, body)) {
             refuse();
         }
     }

@@ -98,7 +98,7 @@ public final class DeadLetterClient implements LinkClient.Listener {
             loop.execute(() -> answered(body));
         });
         byte[] body = JetStreamJson.write(JetStreamJson.object().put("name", MqttStreams.DEAD_LETTERS));
-        account.send("$JS.API.STREAM.CREATE." + MqttStreams.DEAD_LETTERS, inbox, Headers.NONE, body);
+        account.request("$JS.API.STREAM.CREATE." + MqttStreams.DEAD_LETTERS, inbox, Headers.NONE, body);
         asking = true;
         var _ = loop.schedule(RETRY_NANOS, () -> {
             asking = false;

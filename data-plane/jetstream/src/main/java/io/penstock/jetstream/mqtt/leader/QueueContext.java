@@ -1,5 +1,6 @@
 package io.penstock.jetstream.mqtt.leader;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
@@ -263,7 +264,7 @@ final class QueueContext {
                 ? HeaderEdits.set(
                         message.headers(), MqttHeaders.QUEUED, MqttHeaders.queuedMark(id(), message.subject()))
                 : message.headers();
-        account().send(message.subject(), reply, headers, message.payload());
+        account().send(Authority.DATA, message.subject(), reply, headers, message.payload());
     }
 
     /** Runs an action after a delay, and returns what cancels it. */

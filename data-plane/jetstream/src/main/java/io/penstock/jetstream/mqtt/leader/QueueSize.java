@@ -47,7 +47,7 @@ final class QueueSize {
             asked = wanted;
             askedAt = now;
             stream.account()
-                    .send(
+                    .request(
                             "$JS.API.STREAM.UPDATE." + config.name(),
                             MqttStreamConfigs.RESIZE_REPLY,
                             Headers.NONE,

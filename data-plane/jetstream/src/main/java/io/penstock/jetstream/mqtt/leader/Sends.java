@@ -31,7 +31,7 @@ final class Sends {
     private static final String MESSAGE_ID = "Nats-Msg-Id";
     private static final long COUNT_INTERVAL_NANOS = 1_000_000_000L;
     /** The server routes the live copy with its own rights, so it must reach no API or inbox. */
-    private static final List<String> RESERVED_SUBJECTS = List.of("$", "_INBOX.", "_GR_.", "_R_.");
+    private static final List<String> RESERVED_SUBJECTS = List.of("$", "_INBOX.", "_INBOX_", "_GR_.", "_R_.");
 
     private static final List<String> REMOVED_HEADERS = List.of(
             "Nats-",

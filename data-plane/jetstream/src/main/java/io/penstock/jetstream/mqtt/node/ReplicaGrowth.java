@@ -60,6 +60,7 @@ final class ReplicaGrowth {
 
     private void send(StreamConfig config) {
         String name = config.name();
-        account.send("$JS.API.STREAM.UPDATE." + name, REPLY + name, Headers.NONE, JetStreamJson.write(config));
+        account.context()
+                .request("$JS.API.STREAM.UPDATE." + name, REPLY + name, Headers.NONE, JetStreamJson.write(config));
     }
 }

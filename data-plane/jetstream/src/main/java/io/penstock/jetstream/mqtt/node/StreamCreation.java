@@ -65,7 +65,7 @@ final class StreamCreation {
         for (String name : missing) {
             byte[] body = JetStreamJson.write(
                     JetStreamJson.object().put("name", name).put("num_replicas", replicas.getAsInt()));
-            account.send("$JS.API.STREAM.CREATE." + name, inbox, Headers.NONE, body);
+            account.context().request("$JS.API.STREAM.CREATE." + name, inbox, Headers.NONE, body);
         }
         pause(answers::close);
     }

@@ -1,0 +1,122 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.MessageTarget;
+import io.penstock.broker.internal.Authority;
+import io.penstock.broker.transport.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Decides where a message may go by its {@link Authority}. Allocates nothing.
+ *
+ * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
+ * new service must listen on one of the subjects listed here.
+ */
+public final class AuthorityRules {
+    private static final byte[][] ACKS = prefixes("$JS.ACK.", "$JS.FC.", "$JS.SNAPSHOT.ACK.");
+    private static final byte[][] REQUESTS = prefixes(
+            "$JS.API.",
+            "$JS.*.API.",
+            "$JS.REGION.",
+            "$JS.SNAPSHOT.",
+            "$NRG.",
+            "$SYS.REQ.",
+            "$SYS.DEBUG.",
+            "$SYS.MANAGE.QUESTION.",
+            "$SYS.ACCOUNT.*.CLAIMS.");
+
+    /** Subjects whose service stores the message or counts it as an event. */
+    private static final byte[][] WRITES =
+            prefixes("$JS.*.API.$KV.", "$JS.*.API.$O.", "$JS.*.API.$OBJ.", "$MQTT.send.", "$SYS.ACCOUNT.*.SERVER.");
+
+    private static final byte[][] INBOXES = prefixes(Authority.INBOX_PREFIX);
+
+    private AuthorityRules() {}
+
+    /** Whether a message may be routed by this subject at all. */
+    static boolean maySend(Envelope message, Slice subject) {
+        if (!isService(subject)) {
+            return message.authority() != Authority.DATA || !ManagementSubjects.isInbox(subject);
+        }
+        // Services read the subject that a delivery shows, so no delivery may reach one.
+        return message.shownSlice().isEmpty()
+                && switch (message.authority()) {
+                    case COMMAND -> true;
+                    case FOREIGN_ACK -> isAck(subject);
+                    case DATA -> !isAck(subject) && matches(WRITES, subject);
+                    case REPLY -> false;
+                };
+    }
+
+    /** Whether a function of this server may take the message. */
+    static boolean mayHandle(Envelope message, SubscriptionEntry sub, MessageTarget function) {
+        return switch (message.authority()) {
+            case COMMAND, DATA -> true;
+            case FOREIGN_ACK -> function.leavesAccount();
+            case REPLY -> !function.isStream() || !sub.original().account().isManaged();
+        };
+    }
+
+    /**
+     * The authority of an answer from somebody who has no right of their own to the reply subject.
+     *
+     * @param untrusted whether the requester is not known to have that right
+     */
+    static Authority ofAnswer(Slice reply, boolean untrusted) {
+        if (isAck(reply)) {
+            return untrusted ? Authority.FOREIGN_ACK : Authority.COMMAND;
+        }
+        return untrusted || isInbox(reply) ? Authority.REPLY : Authority.DATA;
+    }
+
+    /** Whether a server acts on messages with this subject. */
+    public static boolean isService(Slice subject) {
+        return !subject.isEmpty()
+                && subject.at(0) == '$'
+                && (isAck(subject) || matches(REQUESTS, subject) || matches(WRITES, subject));
+    }
+
+    /** Whether the subject acknowledges a delivery, flow control or a snapshot's chunk. Only servers name it as a reply. */
+    public static boolean isAck(Slice subject) {
+        return matches(ACKS, subject);
+    }
+
+    /** Whether the subject is a request to JetStream or to a system service. */
+    public static boolean isRequest(Slice subject) {
+        return !subject.isEmpty() && subject.at(0) == '$' && !isAck(subject) && matches(REQUESTS, subject);
+    }
+
+    public static boolean isInbox(Slice subject) {
+        return matches(INBOXES, subject);
+    }
+
+    private static boolean matches(byte[][] prefixes, Slice subject) {
+        for (byte[] prefix : prefixes) {
+            if (startsWith(subject, prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A {@code *} in the prefix stands for one token. */
+    private static boolean startsWith(Slice subject, byte[] prefix) {
+        int at = 0;
+        for (byte expected : prefix) {
+            if (expected == '*') {
+                while (at < subject.length() && subject.at(at) != '.') {
+                    at++;
+                }
+            } else if (at == subject.length() || subject.at(at++) != expected) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static byte[][] prefixes(String... texts) {
+        return Arrays.stream(texts)
+                .map(text -> text.getBytes(StandardCharsets.US_ASCII))
+                .toArray(byte[][]::new);
+    }
+}

@@ -1,0 +1,79 @@
+package io.penstock.jetstream.config;
+
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Keeps a reader in a managed account from publishing through a deliver subject. Rights are checked when the subject is set. */
+public final class DeliverRights {
+    /** Marks a consumer whose deliveries no stream stores. Clients ignore keys with this prefix when they compare. */
+    private static final String UNSTORED_KEY = "_nats.deliver.unstored";
+
+    private DeliverRights() {}
+
+    /** The authority of a push consumer's deliveries. */
+    public static Authority authority(ConsumerConfig config) {
+        return isNeverStored(config) || config.metadata().containsKey(UNSTORED_KEY) ? Authority.REPLY : Authority.DATA;
+    }
+
+    /**
+     * Checks a new deliver subject, and returns the configuration with the result in its metadata.
+     *
+     * @param stored null for a new consumer
+     */
+    public static ConsumerConfig apply(
+            MessageOrigin origin, String account, String stream, ConsumerConfig stored, ConsumerConfig config) {
+        String subject = config.deliverSubject();
+        if (subject.isEmpty()) {
+            return config;
+        }
+        boolean unstored;
+        if (stored != null && stored.deliverSubject().equals(subject)) {
+            unstored = stored.metadata().containsKey(UNSTORED_KEY);
+        } else {
+            check(origin, account, stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
+            unstored = !isNeverStored(config) && !mayWrite(origin, account, stream, subject);
+        }
+        Map<String, String> metadata = new HashMap<>(config.metadata());
+        metadata.compute(UNSTORED_KEY, (_, _) -> unstored ? "true" : null);
+        return config.toBuilder().metadata(metadata).build();
+    }
+
+    /** Refuses a deliver subject that a user of the account may neither publish nor subscribe to. */
+    public static void check(MessageOrigin origin, String account, String stream, String subject, JsError error) {
+        if (origin == null
+                || !origin.account().equals(account)
+                || subject.startsWith(Authority.SHARED_INBOX_PREFIX)
+                || mayWrite(origin, account, stream, subject)) {
+            return;
+        }
+        // Mirrors and sources listen below $, so there a client's right to subscribe is not enough.
+        boolean reserved = subject.startsWith("$") && origin.kind().equals(ConnectionKind.CLIENT.text());
+        if (reserved || !origin.subscribeRights().allows(Subjects.fromUtf8(subject))) {
+            String needed = reserved ? "publish" : "subscribe or publish";
+            throw new JsException(new ApiError(
+                    403, error.code(), "the deliver subject needs the permission to " + needed + " to " + subject));
+        }
+    }
+
+    private static boolean isNeverStored(ConsumerConfig config) {
+        return config.deliverSubject().startsWith(Authority.INBOX_PREFIX) || !ConsumerRules.counts(config);
+    }
+
+    /** A user who may update the stream could also have it republish to the subject. */
+    private static boolean mayWrite(MessageOrigin origin, String account, String stream, String subject) {
+        return origin != null
+                && origin.account().equals(account)
+                && (origin.management()
+                        || origin.rights().allows(Subjects.fromUtf8(subject))
+                        || origin.rights().allows("$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream)));
+    }
+}
