@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: rolling upgrades of a cluster under load, and services of two releases on one database.
 
-OLDER_RELEASES=(096f7c5 8a3009f)
+OLDER_RELEASES=(096f7c5 8a3009f f0606c88)
 # The whole hash, because git fetches no abbreviated one.
-PREVIOUS_RELEASE=f0606c88037d77fe77965c7ea4e7856eefc46197
+PREVIOUS_RELEASE=f74a985aa2f29cc95541d071125600ef046396ac
 
 release_home() { printf '%s' "$CACHE/releases/${1:0:8}"; }
 release_server() { printf '%s' "$(release_home "$1")/data-plane/server/target/dist/nats-server"; }

@@ -13,6 +13,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.Subscription;
 import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Starts the present programs on the databases, key files, resolver folder and store that a release wrote:
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
 @ParameterizedClass
-@ValueSource(strings = {TestingStack.FIRST_RELEASE, TestingStack.SECOND_RELEASE, TestingStack.LAST_RELEASE})
+@FieldSource("io.penstock.localstack.TestingStack#RELEASES")
 class ReleasedStackTest {
     /** Fields that move without a tenant's change: with the clock, with a restart, or when the present version sends claims again. */
     private static final Set<String> TRANSIENT =
@@ -227,8 +228,50 @@ class ReleasedStackTest {
                 .containsExactlyInAnyOrder("plant/press-7/state", "plant/press-7/new");
     }
 
+    @Test
+    void aTenantsKeySignsAUserWhoGetsTheStoredTemplate() throws Exception {
+        if (!hasOwnIdentities()) {
+            return;
+        }
+        try (Connection alice = connect(ownKeys().credentialsOf("alice"))) {
+            assertPublishesOnlyAs("alice", alice);
+        }
+    }
+
+    @Test
+    void theReleasedSentinelLeadsToTheCallout() throws Exception {
+        if (!hasOwnIdentities()) {
+            return;
+        }
+        try (Connection service = connect(issue("callout").path("creds").asText())) {
+            ownKeys().admitEveryoneAs("bob", service);
+            try (Connection bob = connect(Files.readString(folder.resolve("sentinel.creds")))) {
+                assertPublishesOnlyAs("bob", bob);
+            }
+        }
+    }
+
+    private static TestingTenantKeys ownKeys() throws IOException, InterruptedException {
+        JsonNode account = call(request("/v1/accounts/" + tenant.path("account").asText()));
+        return new TestingTenantKeys(folder, account.path("public_key").asText());
+    }
+
+    private static void assertPublishesOnlyAs(String id, Connection user) throws Exception {
+        try (Connection application = connect(issue("user").path("creds").asText())) {
+            Subscription notes = application.subscribe("users.*.notes");
+            application.flush(PATIENCE);
+            user.publish("users.other.notes", null);
+            user.publish("users." + id + ".notes", null);
+            assertThat(notes.nextMessage(PATIENCE).getSubject()).isEqualTo("users." + id + ".notes");
+        }
+    }
+
+    private boolean hasOwnIdentities() {
+        return TestingStack.RELEASES.indexOf(release) >= 3;
+    }
+
     private boolean hasConnectorsSchemasAndMqtt() {
-        return !List.of(TestingStack.FIRST_RELEASE, TestingStack.SECOND_RELEASE).contains(release);
+        return TestingStack.RELEASES.indexOf(release) >= 2;
     }
 
     /** @param user the field of the tenant's file that has the user's id */

@@ -32,9 +32,9 @@ import java.util.function.UnaryOperator;
 final class TestingStack implements AutoCloseable {
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
     static final Path FIXTURES = CHECKOUT.resolve("tests/releases");
-    static final String FIRST_RELEASE = "096f7c5";
-    static final String SECOND_RELEASE = "8a3009f";
-    static final String LAST_RELEASE = "f0606c88";
+    static final List<String> RELEASES = List.of("096f7c5", "8a3009f", "f0606c88", "f74a985a");
+    static final String FIRST_RELEASE = RELEASES.getFirst();
+    static final String LAST_RELEASE = RELEASES.getLast();
     static final ObjectMapper JSON = new ObjectMapper();
     static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -37,17 +37,20 @@ import org.junit.jupiter.params.provider.FieldSource;
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
 class ReleasedStoresWireTest {
     private static final String FIRST_RELEASE = "096f7c5";
-    static final List<String> RELEASES = List.of(FIRST_RELEASE, "8a3009f", "f0606c88");
+    static final List<String> RELEASES = List.of(FIRST_RELEASE, "8a3009f", "f0606c88", "f74a985a");
     static final List<String> WITH_REGIONS = RELEASES.subList(1, RELEASES.size());
     static final List<String> WITH_ARCHIVE = RELEASES.subList(2, RELEASES.size());
+    static final List<String> WITH_FAILOVER_AND_HOLDS = RELEASES.subList(3, RELEASES.size());
     private static final Path FIXTURES = Path.of("../../tests/releases").toAbsolutePath();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final String MQTT = "mqtt { listen: '127.0.0.1:-1', consumer_inactive_threshold: '876000h' }\n";
+    private static final String GATEWAY =
+            "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [{ name: %s, url: 'nats://127.0.0.1:%d' }] }";
 
     /** Fields that describe the running server or the present moment, not what is stored. */
-    private static final Set<String> TRANSIENT =
-            Set.of("ts", "cluster", "active", "last_active", "pause_remaining", "_nats.ver", "_nats.level");
+    private static final Set<String> TRANSIENT = Set.of(
+            "ts", "cluster", "active", "last_active", "copied_at", "pause_remaining", "_nats.ver", "_nats.level");
 
     @TempDir
     private Path directory;
@@ -97,9 +100,7 @@ class ReleasedStoresWireTest {
     void opensTheStoresOfTwoRegions(String release) throws Exception {
         unpack(release + "/store-regions", directory);
         List<Integer> ports = FreePorts.take(2);
-        String gateway =
-                "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [{ name: %s, url: 'nats://127.0.0.1:%d' }] }";
-        try (TestingNode east = start("n0", "", gateway.formatted("east", ports.get(0), "west", ports.get(1)));
+        try (TestingNode east = start("n0", "", GATEWAY.formatted("east", ports.get(0), "west", ports.get(1)));
                 Connection client = connect(east)) {
             east.allowError("Error connecting to gateway \"west\"");
             // The west is still away, so these names come from the east's store.
@@ -108,14 +109,45 @@ class ReleasedStoresWireTest {
                     "$JS.API.STREAM.NAMES",
                     "",
                     answer -> assertThat(answer.path("streams").toString()).contains("MIRROR", "SOURCED"));
-            try (TestingNode _ = start("n1", "", gateway.formatted("west", ports.get(1), "east", ports.get(0)))) {
+            try (TestingNode _ = start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)))) {
                 // The gateway connects in the background.
                 for (String copy : List.of("MIRROR", "SOURCED")) {
                     awaitMessage(client, copy, 3, "event 3");
                 }
+                if (WITH_FAILOVER_AND_HOLDS.contains(release)) {
+                    awaitAnswer(
+                            client,
+                            "$JS.API.STREAM.INFO.STANDBY_WEST",
+                            "",
+                            info -> assertThat(info.path("failover").has("copied_at"))
+                                    .isTrue());
+                }
                 assertRecordedAnswers(client, release + "/store-regions", "");
                 assertCopiesGoOn(client);
+                if (WITH_FAILOVER_AND_HOLDS.contains(release)) {
+                    assertFailoverGoesOn(client);
+                }
             }
+        }
+    }
+
+    /** The east stays away, so the consumer's position and the origin's settings come from the west's store. */
+    @ParameterizedTest
+    @FieldSource("WITH_FAILOVER_AND_HOLDS")
+    void promotesAStoredFailoverMirrorWithoutItsOrigin(String release) throws Exception {
+        unpack(release + "/store-regions", directory);
+        List<Integer> ports = FreePorts.take(2);
+        try (TestingNode west = start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)));
+                Connection client = connect(west)) {
+            west.allowError("Error connecting to gateway \"east\"");
+
+            JsonNode promoted = ask(client, "$JS.API.STREAM.PROMOTE.STANDBY_WEST", "");
+
+            assertThat(promoted.at("/config/retention").asText())
+                    .as("%s", promoted)
+                    .isEqualTo("workqueue");
+            assertThat(next(client, "STANDBY.runner").getData()).asString(UTF_8).isEqualTo("job 2");
+            assertThat(publish(client, "STANDBY", null)).isGreaterThan(1_000_000);
         }
     }
 
@@ -207,7 +239,8 @@ class ReleasedStoresWireTest {
     }
 
     /** Copies, counters and dead letters continue where they were. The first release has none. */
-    private static void assertFeaturesGoOn(TestingNode node, Connection client, String release) throws IOException {
+    private static void assertFeaturesGoOn(TestingNode node, Connection client, String release)
+            throws IOException, InterruptedException {
         if (release.equals(FIRST_RELEASE)) {
             return;
         }
@@ -223,6 +256,38 @@ class ReleasedStoresWireTest {
             assertArchiveGoesOn(client);
             assertSessionsResume(node.port("mqtt"));
         }
+        if (WITH_FAILOVER_AND_HOLDS.contains(release)) {
+            assertHoldsGoOn(node, client);
+        }
+    }
+
+    /** At the kill, message 1 was held and 2 was released. The ack wait is a century, so only a release redelivers. */
+    private static void assertHoldsGoOn(TestingNode node, Connection client) throws IOException, InterruptedException {
+        for (int delivery = 2; delivery <= 3; delivery++) {
+            try (Connection worker = connect(node)) {
+                Message job = next(worker, "HELD.holder");
+                assertThat(job.getData()).asString(UTF_8).isEqualTo("job 2");
+                assertThat(job.metaData().deliveredCount()).isEqualTo(delivery);
+            }
+        }
+        JsonNode declared = ask(client, "$JS.API.CONSUMER.CREATE.HELD.holder", """
+                {"stream_name":"HELD","config":{"durable_name":"holder","ack_policy":"explicit"}}""");
+        assertThat(declared.at("/config/max_deliver").asInt())
+                .as("a managed field of %s", declared)
+                .isEqualTo(9);
+    }
+
+    /** Both queues have jobs 2 and 3 left. The mirror of MOVED was promoted, and that of STANDBY was not. */
+    private static void assertFailoverGoesOn(Connection client) throws InterruptedException {
+        assertThat(ask(client, "MOVED", "job 4").path("stream").asText()).isEqualTo("MOVED");
+        awaitMessage(client, "MOVED_WEST", 4, "job 4");
+        assertThat(next(client, "MOVED.runner").getData()).asString(UTF_8).isEqualTo("job 2");
+        next(client, "STANDBY.runner").ack();
+        awaitAnswer(
+                client,
+                "$JS.API.CONSUMER.INFO.STANDBY_WEST.runner",
+                "",
+                copy -> assertThat(copy.at("/ack_floor/stream_seq").asInt()).isEqualTo(2));
     }
 
     private static void assertSchemaHolds(Connection client, String stream, int next) {
@@ -314,9 +379,15 @@ class ReleasedStoresWireTest {
             assertThat(info.path("num_ack_pending").asInt(-1)).isEqualTo(step[1]);
             assertThat(info.at("/ack_floor/stream_seq").asInt()).isEqualTo(step[2]);
         }
+        assertThat(next(client, "ORDERS.worker").metaData().streamSequence()).isEqualTo(5);
+    }
+
+    private static Message next(Connection client, String consumer) throws InterruptedException {
         Subscription inbox = client.subscribe(client.createInbox());
-        client.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", inbox.getSubject(), null);
-        assertThat(inbox.nextMessage(ANSWER).metaData().streamSequence()).isEqualTo(5);
+        client.publish("$JS.API.CONSUMER.MSG.NEXT." + consumer, inbox.getSubject(), null);
+        Message message = inbox.nextMessage(ANSWER);
+        assertThat(message).as("a message of %s", consumer).isNotNull();
+        return message;
     }
 
     /** The sequence that a message with this id has in ORDERS. */

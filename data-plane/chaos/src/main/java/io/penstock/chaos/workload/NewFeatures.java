@@ -11,12 +11,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Features that an earlier release cannot replicate are refused until the last node is upgraded, and accepted then. */
 public final class NewFeatures {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int UNAVAILABLE = 503;
+    private static final int WORKERS_VERSION = 10;
+    private static final Pattern NODE_VERSION = Pattern.compile("(?m)^penstock_node_version\\S* (\\d+)");
 
     private static final List<String> OF_STREAMS = List.of(
             "'mirror':{'name':'X'}",
@@ -33,7 +37,7 @@ public final class NewFeatures {
             "'ack_policy':'explicit','metadata':{'penstock.nak_delay':'1s 10s'}");
 
     private final List<String> missingOfStreams = new ArrayList<>();
-    private final List<String> missingOfConsumers = new ArrayList<>(OF_WORKERS);
+    private final List<String> missingOfConsumers = new ArrayList<>();
     private final ChaosCluster cluster;
     private final Violations violations;
 
@@ -42,8 +46,13 @@ public final class NewFeatures {
         this.violations = violations;
     }
 
-    /** Notes the features that the running release lacks. No release has the workers' settings. */
+    /** Notes the features that the running release lacks. */
     public void findMissing() {
+        // Older releases accept the workers' settings as plain metadata, so only the version tells.
+        Matcher version = NODE_VERSION.matcher(cluster.nodes().getFirst().get("/metrics"));
+        if (!version.find() || Integer.parseInt(version.group(1)) < WORKERS_VERSION) {
+            missingOfConsumers.addAll(OF_WORKERS);
+        }
         try (Client client = cluster.connect("app")) {
             if (refuses(createStream(client.nats(), "NEW_0", OF_STREAMS.getFirst()))) {
                 missingOfStreams.addAll(OF_STREAMS);

@@ -14,7 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Reads the backup of a whole service that a release took: docs/internals/release-fixtures.md. */
 class ReleasedBackupTest {
     @ParameterizedTest
-    @CsvSource({"8a3009f, 5 streams with 4 messages", "f0606c88, 8 streams with 13 messages"})
+    @CsvSource({
+        "8a3009f, 5 streams with 4 messages",
+        "f0606c88, 8 streams with 13 messages",
+        "f74a985a, 8 streams with 13 messages"
+    })
     void decryptsAndVerifiesEveryPart(String release, String contents, @TempDir Path folder) throws Exception {
         String archive = "../../tests/releases/" + release + "/service-backup-test-keys.tar.gz";
         assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
