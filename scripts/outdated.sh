@@ -2,21 +2,65 @@
 # Sourced by ./penstock: lists the dependencies that have a newer release, with each ecosystem's own tool.
 # shellcheck source=scripts/tools.sh
 . "$ROOT/scripts/tools.sh"
+# shellcheck source=deploy/packaging/bom.sh
+. "$ROOT/deploy/packaging/bom.sh"
 
-OUTDATED_PARTS=(maven npm go tools)
+OUTDATED_PARTS=(packaged maven npm go tools)
 
 # The folders of the tracked files with the name $1.
 folders_with() { git -C "$ROOT" ls-files -- "$1" "*/$1" | xargs -n 1 dirname; }
 
-outdated_maven() {
-  local log='' lines
-  need_maven
+# Prints Maven's log, or shows its end and fails.
+maven_log() {
+  local log
+  log=$(mvn_run -Dquick "$@" 2>&1) || { tail -n 20 <<<"$log" >&2; return 1; }
+  printf '%s\n' "$log"
+}
+
+# $1: a goal of the versions plugin; the rest: Maven's options.
+versions_log() {
+  local lines
   # The second run finds the newest patch, which a newer line would hide.
   for lines in true false; do
-    log+=$(mvn_run -Dquick -DoutputLineWidth=160 -DallowMajorUpdates=$lines -DallowMinorUpdates=$lines \
-      org.codehaus.mojo:versions-maven-plugin:display-property-updates 2>&1) || { tail -n 20 <<<"$log" >&2; return 1; }
+    maven_log -Dversions.outputLineWidth=200 -DallowMajorUpdates=$lines -DallowMinorUpdates=$lines "org.codehaus.mojo:versions-maven-plugin:$1" "${@:2}" || return 1
   done
-  sed -n 's/^\[INFO\] *\${\(.*\)\.version} \.* *\([^ ]*\) -> \(.*\)/\1 \2 -> \3/p' <<<"$log" | sort -u
+}
+
+# Reads lines of "group artifact version" and prints those that have a newer release. The plugin looks up only what a POM names.
+newer_artifacts() {
+  local pom=$ROOT/target/outdated/pom.xml group artifact version
+  mkdir -p "${pom%/*}"
+  {
+    echo "<project><modelVersion>4.0.0</modelVersion><artifactId>outdated</artifactId>
+      <parent><groupId>io.penstock</groupId><artifactId>penstock-parent</artifactId>$(grep -m 1 '<version>' "$ROOT/pom.xml")
+      <relativePath>../..</relativePath></parent><dependencies>"
+    # The classifier keeps two versions of one library apart.
+    while read -r group artifact version; do
+      echo "<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version><classifier>$version</classifier></dependency>"
+    done
+    echo "</dependencies></project>"
+  } >"$pom"
+  versions_log display-dependency-updates -f "$pom" -DprocessDependencyManagement=false -DprocessPluginDependencies=false \
+    -DprocessPluginDependenciesInPluginManagement=false | sed -n 's/^\[INFO\] *\([^ ]*\) \.* *\([^ ]* -> .*\)/\1 \2/p' | sort -u
+}
+
+# Prints "group artifact version" for each Java library of the shipped programs, as Maven resolves it.
+packaged_libraries() {
+  local module list=target/runtime-dependencies.txt
+  maven_log -pl "$SHIPPED_MODULES" -am dependency:collect -DincludeScope=runtime -DexcludeGroupIds=io.penstock -DoutputFile=$list >/dev/null || return 1
+  for module in ${SHIPPED_MODULES//,/ }; do
+    awk '{ n = split($1, field, ":") } n >= 5 { print field[1], field[2], field[n - 1] }' "$ROOT/$module/$list" || exit 1
+  done | sort -u
+}
+
+outdated_packaged() {
+  need_maven
+  packaged_libraries | newer_artifacts
+}
+
+outdated_maven() {
+  need_maven
+  versions_log display-property-updates | sed -n 's/^\[INFO\] *\${\(.*\)\.version} \.* *\([^ ]*\) -> \(.*\)/\1 \2 -> \3/p' | sort -u
 }
 
 outdated_npm() {
@@ -37,36 +81,26 @@ outdated_npm() {
 }
 
 outdated_go() {
-  local folder direct
+  local folder modules
   need_go
   for folder in $(folders_with go.mod); do
-    direct=$("$GO" -C "$ROOT/$folder" mod edit -print | awk '!/\/\/ indirect/ && $NF ~ /^v[0-9]/ { print $(NF - 1) }') || return 1
+    modules=$("$GO" -C "$ROOT/$folder" mod edit -print | awk '!/\/\/ indirect/ && $NF ~ /^v[0-9]/ { print $(NF - 1) }') || return 1
+    if [ "$folder" = terraform ]; then
+      # The provider is shipped, so every module that is linked into it counts.
+      modules+=" $("$GO" -C "$ROOT/$folder" list -deps -f '{{with .Module}}{{.Path}}{{end}}' . | sort -u)" || return 1
+    fi
     # shellcheck disable=SC2086 # a list of modules
-    "$GO" -C "$ROOT/$folder" list -m -u -f "{{with .Update}}$folder: {{.Path}} {{$.Version}} -> {{.Version}}{{end}}" $direct || return 1
+    "$GO" -C "$ROOT/$folder" list -m -u -f "{{with .Update}}$folder: {{.Path}} {{$.Version}} -> {{.Version}}{{end}}" $modules | sort -u || return 1
   done
 }
 
 outdated_tools() {
-  local pom
   need_go
   need_maven
   "$GO" list -m -u -f '{{with .Update}}{{.Path}} {{$.Version}} -> {{.Version}}{{end}}' \
     "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION" "github.com/nats-io/natscli@$NATS_CLI_VERSION" \
     "github.com/nats-io/nsc/v2@$NSC_VERSION" "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" "honnef.co/go/tools@$STATICCHECK_VERSION" || return 1
-  # The plugin looks up only what a POM names.
-  pom=$ROOT/target/outdated/pom.xml
-  mkdir -p "${pom%/*}"
-  cat >"$pom" <<XML
-<project>
-  <modelVersion>4.0.0</modelVersion><groupId>io.penstock</groupId><artifactId>tools</artifactId><version>0</version>
-  <dependencies>
-    <dependency><groupId>org.apache.maven</groupId><artifactId>apache-maven</artifactId><version>$MAVEN_VERSION</version></dependency>
-  </dependencies>
-</project>
-XML
-  mvn_run -f "$pom" -Dmaven.version.ignore='.*-.*' -DoutputLineWidth=160 \
-    "org.codehaus.mojo:versions-maven-plugin:$(pom_version versions-plugin):display-dependency-updates" |
-    sed -n 's/^\[INFO\] .*:apache-maven \.* */maven /p' || return 1
+  newer_artifacts <<<"org.apache.maven apache-maven $MAVEN_VERSION" || return 1
   echo "JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") goes into the packages; compare it with its vendor's newest."
 }
 
