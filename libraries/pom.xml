@@ -18,6 +18,7 @@
     <module>claims</module>
     <module>statement</module>
     <module>connector-api</module>
+    <module>quarkus-parent</module>
     <module>support</module>
   </modules>
 </project>

@@ -9,7 +9,7 @@ other_components() {
   local package meta file
   printf 'pkg:generic/openjdk@%s\tGPL-2.0-only WITH Classpath-exception-2.0\n' "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")"
   printf 'pkg:maven/org.keycloak/keycloak-quarkus-dist@%s?type=zip\tApache-2.0\n' "$(pom_value keycloak.version)"
-  printf 'pkg:generic/postgresql@%s\tPostgreSQL\n' "$(pom_value embedded-postgres-binaries.version | cut -d. -f1,2)"
+  printf 'pkg:generic/postgresql@%s\tPostgreSQL\n' "$(pom_value "postgres-$ARCH.version" | cut -d. -f1,2)"
   printf 'pkg:generic/postgresql-client@%s\tPostgreSQL\n' "$POSTGRES_CLIENT_VERSION"
   # The modules that were linked into the provider.
   "$GO" version -m "$1" | awk 'NR == 1 { print "pkg:golang/stdlib@" substr($NF, 3) "\tBSD-3-Clause" } $1 == "dep" { print "pkg:golang/" $2 "@" $3 "\t" }'

@@ -7,7 +7,7 @@ RUNTIME_MODULES+=,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.nam
 RUNTIME_MODULES+=,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.xml.dom,jdk.zipfs
 
 # pg_dump refuses a server that is newer than itself, and the local stack runs this one.
-POSTGRES_MAJOR=$(sed -n 's|.*<embedded-postgres-binaries.version>\([0-9]*\).*|\1|p' "$ROOT/pom.xml")
+POSTGRES_MAJOR=$(sed -n 's|.*<postgres-amd64.version>\([0-9]*\).*|\1|p' "$ROOT/pom.xml")
 
 # Makes the folder $STAGE/$1 unless it was made from the same input by the same code. $2: the input; $3: the function that
 # makes it, given the folder.
@@ -131,7 +131,7 @@ make_postgres_server() {
 stage_local_stack() {
   KEYCLOAK_VERSION=$(pom_value keycloak.version)
   POSTGRES_JAR=$ROOT/local-stack/target/lib/embedded-postgres-binaries-linux-${ARCH/arm64/arm64v8}
-  POSTGRES_JAR+=-$(pom_value embedded-postgres-binaries.version).jar
+  POSTGRES_JAR+=-$(pom_value "postgres-$ARCH.version").jar
   cached keycloak "$KEYCLOAK_VERSION $(cat "$PACKAGING/keycloak-build-options")" make_keycloak
   cached postgresql-server "$POSTGRES_JAR" make_postgres_server
   cp -al "$STAGE/keycloak" "$STAGE/postgresql-server" "$TREE/lib"

@@ -5,29 +5,12 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.penstock</groupId>
-    <artifactId>penstock-libraries</artifactId>
+    <artifactId>penstock-quarkus-parent</artifactId>
     <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../quarkus-parent</relativePath>
   </parent>
   <artifactId>penstock-support</artifactId>
   <name>Penstock support: what the three services share</name>
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${quarkus-netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.quarkus</groupId>
-        <artifactId>quarkus-bom</artifactId>
-        <version>${quarkus.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>
