@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManagedFieldsTest {
@@ -124,5 +125,34 @@ class ManagedFieldsTest {
         assertThat(List.of(node.create("T", list), node.api(CREATE, request("", list))))
                 .allSatisfy(answer -> assertThat(answer.at("/error/description").asText())
                         .contains("penstock.managed_fields names \"ackwait\""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            max_deliver | 'max_deliver':3 | 'max_deliver':10,'backoff':[1,2,3,4,5] | backoff | [1,2,3]
+            backoff | 'max_deliver':4,'backoff':[1,2,3] | 'max_deliver':2 | max_deliver | 4
+            priority_policy | 'priority_policy':'overflow','priority_groups':['g'] | 'max_deliver':2 | priority_groups | ["g"]
+            """)
+    void aConsumersDeclarationIsFittedToAManagedField(
+            String managed, String stored, String declared, String field, String value) {
+        put(stored + ",'metadata':{'penstock.managed_fields':'" + managed + "'}");
+        assertThat(put(declared).get(field)).hasToString(value);
+        config(node.api(CREATE, request("create", declared)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            T | max_age | 'max_age':1000000000 | 'duplicate_window':2000000000
+            T | duplicate_window | 'duplicate_window':2000000000 | 'max_age':1000000000
+            T | discard | 'discard':'old' | 'discard':'new','discard_new_per_subject':true,'max_msgs_per_subject':1
+            T | discard | 'discard':'new' | 'allow_msg_schedules':true
+            T | deny_purge | 'deny_purge':true | 'allow_rollup_hdrs':true
+            KV_b | max_age | 'max_age':0 | 'max_age':1000000000,'duplicate_window':1000000000
+            KV_b | subject_delete_marker_ttl | 'allow_msg_ttl':true | 'max_age':0
+            """)
+    void aStreamsDeclarationIsFittedToAManagedField(String name, String managed, String stored, String declared) {
+        JsonNode before =
+                config(node.create(name, stored + ",'metadata':{'penstock.managed_fields':'" + managed + "'}"));
+        assertThat(config(node.update(name, declared))).isEqualTo(before);
     }
 }

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.text.WorkerSettings;
 import java.util.Arrays;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Keeps the control plane's settings when an application declares a stream or consumer again. A request is such a
@@ -30,7 +33,33 @@ public final class ManagedFields {
     private static final List<Set<String>> PAIRS =
             List.of(Set.of("ack_wait", "backoff"), Set.of("filter_subject", "filter_subjects"));
 
+    /** Fields that a rule ties together. If a merge breaks the rule, they all keep their stored values. */
+    private record Tie<T>(Predicate<T> broken, List<String> fields) {}
+
+    private static final List<Tie<ConsumerConfig>> CONSUMER_TIES = List.of(
+            new Tie<>(ManagedFields::hasTooManySteps, List.of("max_deliver")),
+            new Tie<>(
+                    c -> (c.priorityPolicy() == null || c.priorityPolicy() == PriorityPolicy.NONE)
+                            ? (!c.priorityGroups().isEmpty() || c.priorityTimeout() > 0)
+                            : c.priorityGroups().isEmpty(),
+                    List.of("priority_policy", "priority_groups", "priority_timeout")));
+
+    private static final List<Tie<StreamConfig>> STREAM_TIES = List.of(
+            new Tie<>(c -> c.maxAge() > 0 && c.duplicateWindow() > c.maxAge(), List.of("max_age", "duplicate_window")),
+            new Tie<>(c -> c.denyPurge() && c.allowRollupHdrs(), List.of("deny_purge", "allow_rollup_hdrs")),
+            new Tie<>(c -> c.allowMsgSchedules() && !c.sources().isEmpty(), List.of("allow_msg_schedules", "sources")),
+            new Tie<>(
+                    c -> c.allowMsgSchedules() && c.discard() == DiscardPolicy.NEW,
+                    List.of("allow_msg_schedules", "discard")),
+            new Tie<>(
+                    c -> c.discardNewPerSubject() && (c.discard() != DiscardPolicy.NEW || c.maxMsgsPerSubject() <= 0),
+                    List.of("discard_new_per_subject", "discard", "max_msgs_per_subject")));
+
     private ManagedFields() {}
+
+    private static boolean hasTooManySteps(ConsumerConfig config) {
+        return config.maxDeliver() > 0 && config.backoff().size() > config.maxDeliver();
+    }
 
     public static boolean isDeclaration(Map<String, String> stored, Map<String, String> asked) {
         return stored.containsKey(MANAGED_FIELDS_KEY) && !asked.containsKey(MANAGED_FIELDS_KEY);
@@ -50,7 +79,10 @@ public final class ManagedFields {
             return asked;
         }
         Set<String> names = listed(before);
-        return merge(ConsumerConfig.class, stored, asked, names).toBuilder()
+        ConsumerConfig merged = merge(ConsumerConfig.class, stored, asked, names, CONSUMER_TIES);
+        boolean cut = hasTooManySteps(merged) && !hasTooManySteps(asked);
+        return merged.toBuilder()
+                .backoff(cut ? merged.backoff().subList(0, merged.maxDeliver()) : merged.backoff())
                 .metadata(mergeMetadata(before, asked.metadata(), names))
                 .build();
     }
@@ -65,11 +97,16 @@ public final class ManagedFields {
             return asked;
         }
         Set<String> names = listed(before);
-        if (names.contains("max_age") && asked.duplicateWindow() == 0) {
-            // The default window depends on max_age, so it may differ from the stored one.
+        if (names.contains("max_age")
+                && (asked.duplicateWindow() == 0 || asked.name().startsWith("KV_"))) {
+            // The default window depends on max_age, and so does the one that clients send for a bucket.
             names.add("duplicate_window");
         }
-        return merge(StreamConfig.class, stored, asked, names).toBuilder()
+        if (names.contains("subject_delete_marker_ttl") && stored.allowMsgTtl()) {
+            // Markers switch TTLs on for good.
+            names.add("allow_msg_ttl");
+        }
+        return merge(StreamConfig.class, stored, asked, names, STREAM_TIES).toBuilder()
                 .metadata(mergeMetadata(before, asked.metadata(), names))
                 .build();
     }
@@ -82,6 +119,15 @@ public final class ManagedFields {
             }
         }
         return names;
+    }
+
+    private static <T> T merge(Class<T> type, T stored, T asked, Set<String> names, List<Tie<T>> ties) {
+        T merged = merge(type, stored, asked, names);
+        Set<String> more = new HashSet<>(names);
+        ties.stream()
+                .filter(tie -> tie.broken.test(merged) && !tie.broken.test(asked))
+                .forEach(tie -> more.addAll(tie.fields));
+        return more.equals(names) ? merged : merge(type, stored, asked, more, ties);
     }
 
     private static <T> T merge(Class<T> type, T stored, T asked, Set<String> names) {
