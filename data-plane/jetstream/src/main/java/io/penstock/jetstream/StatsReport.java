@@ -161,7 +161,7 @@ final class StatsReport {
             JetStreamStats.Activity activity = detail == Detail.STREAMS
                     ? new JetStreamStats.Activity(
                             stream.discardedMessages(),
-                            stream.ledConsumers().expiredUnread(),
+                            stream.ledConsumers().losses().expired(),
                             stream.refusedWithoutReply(),
                             stream.schemaGate() == null
                                     ? null

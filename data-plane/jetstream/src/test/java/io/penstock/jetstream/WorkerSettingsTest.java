@@ -90,4 +90,27 @@ class WorkerSettingsTest {
         assertThat(node.api("STREAM.STATUS.S", "").get("expired_unread").asInt())
                 .isEqualTo(2);
     }
+
+    @Test
+    void countsExpiredJobsThatHaveNoConsumerYet() {
+        node.create("Q", "'subjects':['q.*'],'retention':'workqueue','max_age':" + SECOND);
+        node.publish("q.a", "no consumer");
+        node.loop.advance(5 * SECOND);
+        new TestingWorker(node, "Q", "c").put(Stored.json("'filter_subject':'q.b'"));
+        node.publish("q.a", "no matching consumer");
+        node.loop.advance(5 * SECOND);
+        assertThat(node.api("STREAM.STATUS.Q", "").get("expired_unread").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void countsDiscardedMessagesThatADurableConsumerHadNotRead() {
+        node.update("S", "'subjects':['s.*'],'max_msgs':1");
+        node.publish("s.a", "read");
+        worker.put(Stored.json("'filter_subject':'s.a'"));
+        worker.next();
+        node.publish("s.b", "filtered out");
+        node.publish("s.a", "unread");
+        node.publish("s.a", "stays");
+        assertThat(node.api("STREAM.STATUS.S", "").get("discarded_unread").asInt()).isOne();
+    }
 }

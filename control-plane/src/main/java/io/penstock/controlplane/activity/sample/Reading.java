@@ -66,44 +66,13 @@ final class Reading {
         List<StreamInfo> led = infos.stream().filter(StreamInfo::hasState).toList();
         List<StreamSample> samples = withConsumers(infos);
         Map<String, JsonNode> statuses = streamStatuses(led);
-        Map<String, StreamSample> reread = rereadDiscarding(samples, statuses);
         return samples.stream()
-                .map(one -> reread.getOrDefault(one.info().name(), one))
                 .map(one -> new StreamSample(
                         one.info(),
                         statuses.getOrDefault(one.info().name(), UNKNOWN),
                         one.consumers(),
                         one.consumersComplete()))
                 .toList();
-    }
-
-    /**
-     * Rereads the streams that discarded messages during this reading. The advisor judges each counted drop once, so it needs a state
-     * and consumers that are no older than the status. This runs last, so that its requests take no time from the others.
-     */
-    private Map<String, StreamSample> rereadDiscarding(List<StreamSample> samples, Map<String, JsonNode> statuses) {
-        List<StreamInfo> discarding = samples.stream()
-                .filter(StreamSample::consumersComplete)
-                .map(StreamSample::info)
-                .filter(info -> statuses.getOrDefault(info.name(), UNKNOWN)
-                                .path("discarded")
-                                .asLong()
-                        > 0)
-                .toList();
-        List<StreamInfo> advanced = inParallel(discarding, this::infoIfAdvanced).stream()
-                .flatMap(Optional::stream)
-                .toList();
-        return withConsumers(advanced).stream()
-                .filter(one -> one.consumersComplete()
-                        && one.consumers().stream()
-                                .allMatch(consumer -> consumer.status().isObject()))
-                .collect(Collectors.toMap(one -> one.info().name(), Function.identity()));
-    }
-
-    /** Returns the stream's current info if its first sequence has grown. */
-    private Optional<StreamInfo> infoIfAdvanced(StreamInfo earlier) {
-        return Optional.of(new StreamInfo(ask("STREAM.INFO." + earlier.name(), null)))
-                .filter(now -> now.created().equals(earlier.created()) && now.firstSeq() > earlier.firstSeq());
     }
 
     private List<StreamSample> withConsumers(List<StreamInfo> infos) {

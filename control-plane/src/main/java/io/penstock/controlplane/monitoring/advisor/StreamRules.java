@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
 /** The findings on the limits of one stream. Pure. */
 final class StreamRules {
     private static final long SMALLEST_BYTE_LIMIT = 50L << 20;
+    private static final String DISCARDED_UNREAD = "discarded_unread";
 
     private final Facts facts;
     private final Thresholds thresholds;
@@ -78,7 +79,7 @@ final class StreamRules {
             trends.unread(expired);
         }
         // If the stream is also full, that finding replaces the one on expiry.
-        if (status.isObject() && stream.consumersComplete()) {
+        if (status.has(DISCARDED_UNREAD) || (status.isObject() && stream.consumersComplete())) {
             dropping(trends, dropped).ifPresent(verdicts::found);
         } else {
             trends.unread(dropped);
@@ -138,14 +139,17 @@ final class StreamRules {
     }
 
     private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {
-        long discarded = stream.status().path("discarded").asLong();
+        // A node of 0.4.0 counts only all drops, so the unread ones are estimated.
+        boolean exact = stream.status().has(DISCARDED_UNREAD);
+        long discarded =
+                stream.status().path(exact ? DISCARDED_UNREAD : "discarded").asLong();
         boolean bounded = !info.discardsNew() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
         Optional<ConsumerSample> last = stream.consumers().stream()
                 .filter(one -> bounded && one.info().isDurable() && missed(one) > 0)
                 .max(Comparator.comparingLong(this::missed));
         long grown = trends.growth(counter, stream.status(), discarded);
-        // These streams hold only what is still needed, so every dropped message was unread.
-        long unread = bounded && !keepsReadMessages()
+        // Work queues and interest streams hold only what is still needed.
+        long unread = bounded && (exact || !keepsReadMessages())
                 ? grown
                 : Math.min(grown, last.map(this::missed).orElse(0L));
         long recent = trends.observe(counter, stream.status(), discarded, unread);
@@ -172,7 +176,8 @@ final class StreamRules {
                                 Figures.count(recent, "message"),
                                 last.map(this::reader).orElse("a consumer")),
                 withFill(Evidence.count("Dropped unread in " + Figures.span(thresholds.window()), recent)),
-                "More room only buys time if the consumer is slower than the publishers. The count includes messages outside a consumer's filter.",
+                "More room only buys time if the consumer is slower than the publishers."
+                        + (exact ? "" : " The count includes messages outside a consumer's filter."),
                 keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
     }
 
@@ -195,7 +200,10 @@ final class StreamRules {
                         .max(Comparator.comparingLong(ConsumerSample::lagMessages))
                         .flatMap(facts::connectorOf)
                         .map(connector -> "Check the connector " + connector.name() + ", which is furthest behind.")
-                        .orElse("Add workers to the consumer that is behind, or delete it if nobody needs it."),
+                        .orElse(
+                                info.consumerCount() == 0
+                                        ? "The stream has no consumer. Create one and start its workers."
+                                        : "Add workers to the consumer that is behind, or delete it if nobody needs it."),
                 List.of(new Fix(
                         "raise_max_age",
                         Fix.Action.UPDATE_STREAM,

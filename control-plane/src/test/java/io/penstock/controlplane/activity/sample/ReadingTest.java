@@ -112,23 +112,6 @@ class ReadingTest {
     }
 
     @Test
-    void aSampleShowsTheDropsThatItsStatusCounts() {
-        JetStreamCalls beforeBurst = account(2, _ -> 1);
-        JetStreamCalls calls = (api, body) -> switch (api) {
-            case "STREAM.STATUS.S0", "STREAM.STATUS.S1" -> json("{'discarded':15}");
-            case "STREAM.INFO.S0" -> Infos.streamInfo("S0", "{'state':{'first_seq':16,'consumer_count':1}}");
-            case "STREAM.INFO.S1" -> throw ProblemException.of(ErrorCode.UNAVAILABLE, "no leader");
-            default -> beforeBurst.call(api, body);
-        };
-        Reading reading = new Reading(calls, SampleBounds.QUICK, InstantSource.fixed(START));
-
-        List<StreamSample> streams = reading.streams(infos(reading.streamInfos()));
-
-        assertThat(streams.getFirst().info().firstSeq()).isEqualTo(16);
-        assertThat(streams).hasSize(2).allMatch(one -> one.consumers().size() == 1);
-    }
-
-    @Test
     void aSlowStatusLeavesTheConsumersRead() {
         JetStreamCalls account = account(2, _ -> 1);
         AtomicInteger seconds = new AtomicInteger();

@@ -24,6 +24,15 @@ class LossWarningsTest {
     private Review review = Review.NONE;
 
     @Test
+    void unreadDropsAreFoundThoughTheSampledStateIsOlder() {
+        String limited = "config:{max_msgs:10}";
+        assertThat(check(account(0, stream(limited, "discarded:5,discarded_unread:0"))))
+                .isEmpty();
+        assertThat(check(account(60, stream(limited, "discarded:20,discarded_unread:7"))))
+                .contains("dropped 7 messages");
+    }
+
+    @Test
     void unreadMessagesThatExpireAreFoundUntilTheAgeIsRaised() {
         check(account(0, stream(HOUR, "")));
         assertThat(check(account(60, stream(HOUR, "expired_unread:7")))).contains("max_age removed 7 messages");

@@ -45,9 +45,6 @@ public final class LedConsumers implements StreamEvents {
 
     private static final int VISITED_PER_SLICE = 128;
 
-    /** Bounds the work for one expired message. */
-    private static final int CHECKED_PER_EXPIRY = 128;
-
     private final ConsumerContext context;
     private final StreamMachine machine;
     private final ActiveConsumers active = new ActiveConsumers();
@@ -56,9 +53,9 @@ public final class LedConsumers implements StreamEvents {
     private final AckInterest acks;
     private final Standby standby;
     private final ConsumerCounts counts;
+    private final UnreadLosses losses;
 
     private boolean serving;
-    private long expiredUnread;
 
     /** Counts the passes over all consumers; a pass ends when a later one has begun. */
     private int passes;
@@ -71,6 +68,7 @@ public final class LedConsumers implements StreamEvents {
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
+        this.losses = new UnreadLosses(machine, active);
         this.acks = new AckInterest(context, new Acks());
     }
 
@@ -293,32 +291,16 @@ public final class LedConsumers implements StreamEvents {
 
     @Override
     public void expiring(long sequence, String subject) {
-        if (subject == null || machine.consumerTable().size() == 0) {
-            return;
-        }
-        int[] left = {CHECKED_PER_EXPIRY};
-        machine.consumerTable().byFilter().anyMatching(subject, consumer -> {
-            boolean unread = awaits(consumer, sequence);
-            expiredUnread += unread ? 1 : 0;
-            return unread || --left[0] == 0;
-        });
+        losses.expiring(sequence, subject);
     }
 
-    /** Whether a durable consumer has yet to receive or acknowledge a message that its filter matches. */
-    private boolean awaits(ConsumerState committed, long sequence) {
-        if (committed.config().durableName().isEmpty() || machine.isStarting(committed.name())) {
-            return false;
-        }
-        ConsumerLeader leader = active.get(committed.name());
-        ConsumerState state = leader == null ? committed : leader.live();
-        return sequence > state.deliveredStream()
-                ? state.needs(sequence)
-                : state.pending().contains(sequence);
+    @Override
+    public void discarding(long sequence) {
+        losses.discarding(sequence);
     }
 
-    /** Messages that {@code max_age} removed under this leader before a durable consumer was done with them. */
-    public long expiredUnread() {
-        return expiredUnread;
+    public UnreadLosses losses() {
+        return losses;
     }
 
     @Override
@@ -336,6 +318,7 @@ public final class LedConsumers implements StreamEvents {
 
     @Override
     public void consumerAdded(ConsumerState state) {
+        losses.consumersChanged();
         if (serving) {
             subscribe();
             adopt(state);
@@ -344,6 +327,7 @@ public final class LedConsumers implements StreamEvents {
 
     @Override
     public void consumerChanged(ConsumerState state, ConsumerConfig before) {
+        losses.consumersChanged();
         ConsumerLeader leader = active.get(state.name());
         if (leader != null) {
             leader.reconfigured(state.config());
@@ -356,6 +340,7 @@ public final class LedConsumers implements StreamEvents {
 
     @Override
     public void consumerReset(ConsumerState state) {
+        losses.consumersChanged();
         ConsumerLeader leader = active.get(state.name());
         if (leader != null) {
             leader.reset(state);

@@ -119,7 +119,9 @@ final class Retention {
                 features.holder().discarding(store.state().firstSequence());
                 stream.touched();
             }
-            stream.remove(store.state().firstSequence(), null, false);
+            long first = store.state().firstSequence();
+            stream.events().discarding(first);
+            stream.remove(first, null, false);
             stream.events().discarded();
         }
         return true;

@@ -28,6 +28,9 @@ public interface StreamEvents {
     /** A limit removed a message under {@code discard: old}; {@link #removed} was called before. */
     default void discarded() {}
 
+    /** {@code max_msgs} or {@code max_bytes} is about to remove a message. */
+    default void discarding(long sequence) {}
+
     /** {@code max_age} is about to remove a message. */
     default void expiring(long sequence, String subject) {}
 

@@ -436,6 +436,11 @@ public final class StreamLeader implements StreamEvents {
     }
 
     @Override
+    public void discarding(long sequence) {
+        consumers.discarding(sequence);
+    }
+
+    @Override
     public void expiring(long sequence, String subject) {
         consumers.expiring(sequence, subject);
     }

@@ -58,7 +58,8 @@ public final class StatusRequests {
                 mirror ? List.of() : sources,
                 Scheduler.statusOf(stream));
         ObjectNode fields = JetStreamJson.tree(status)
-                .put("expired_unread", stream.ledConsumers().expiredUnread());
+                .put("expired_unread", stream.ledConsumers().losses().expired())
+                .put("discarded_unread", stream.ledConsumers().losses().discarded());
         if (stream.group().supports(ClusterFeature.PRODUCER_HEADERS)) {
             fields.put("producer_headers", true);
         }
