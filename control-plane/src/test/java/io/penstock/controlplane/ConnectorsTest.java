@@ -295,17 +295,7 @@ class ConnectorsTest extends PlanTest {
         succeeded(tenant.api().patch(streams + "/M", limit, "If-Match", "*"));
         Map<String, Object> outbound = new HashMap<>(webhook());
         outbound.put("stream", "M");
-        assertThat(tenant.api().post(connectors(), outbound).text("detail")).contains("inactive_threshold");
-
-        String path = path(succeeded(tenant.api().post(connectors(), webhook())));
-        succeeded(tenant.api().patch(streams + "/S", limit, "If-Match", "*"));
-        assertThat(act(path, "reset").text("detail")).contains("inactive_threshold");
-        assertThat(tenant.api()
-                        .patch(path, Map.of("filter_subjects", List.of("s.a")), "If-Match", "*")
-                        .text("detail"))
-                .contains("inactive_threshold");
-        succeeded(act(path, "pause"));
-        succeeded(act(path, "resume"));
+        succeeded(tenant.api().post(connectors(), outbound));
     }
 
     @Test

@@ -99,7 +99,8 @@ class WorkerSettingsTest {
         new TestingWorker(node, "Q", "c").put(Stored.json("'filter_subject':'q.b'"));
         node.publish("q.a", "no matching consumer");
         node.loop.advance(5 * SECOND);
-        assertThat(node.api("STREAM.STATUS.Q", "").get("expired_unread").asInt()).isEqualTo(2);
+        assertThat(node.api("STREAM.STATUS.Q", "").get("expired_unread").asInt())
+                .isEqualTo(2);
     }
 
     @Test
@@ -111,6 +112,18 @@ class WorkerSettingsTest {
         node.publish("s.b", "filtered out");
         node.publish("s.a", "unread");
         node.publish("s.a", "stays");
-        assertThat(node.api("STREAM.STATUS.S", "").get("discarded_unread").asInt()).isOne();
+        assertThat(node.api("STREAM.STATUS.S", "").get("discarded_unread").asInt())
+                .isOne();
+    }
+
+    @Test
+    void aConnectorsConsumerOutlastsItsStreamsInactiveThreshold() {
+        node.update("S", "'subjects':['s.*'],'consumer_limits':{'inactive_threshold':" + SECOND + "}");
+        TestingWorker connector = new TestingWorker(node, "S", "connector-conn_" + "0".repeat(26));
+        connector.put("");
+        worker.put("");
+        node.loop.advance(60 * SECOND);
+        assertThat(worker.info().has("error")).isTrue();
+        assertThat(connector.info().has("error")).isFalse();
     }
 }

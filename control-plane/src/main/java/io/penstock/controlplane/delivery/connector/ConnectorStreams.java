@@ -90,18 +90,6 @@ class ConnectorStreams {
         return regions.home(stream.info().region().orElse(null)).name();
     }
 
-    /** A new or updated consumer inherits its stream's inactive threshold, so a pause would delete its position. */
-    void requireLastingConsumers(String account, Definition definition) {
-        if (!definition.type().inbound()) {
-            StreamInfo info = streams.findLive(account, definition.stream()).info();
-            Fields.check(
-                    info.config().at("/consumer_limits/inactive_threshold").asLong() == 0,
-                    "stream",
-                    "its consumer_limits.inactive_threshold would delete the connector's position during a pause;"
-                            + " remove that limit from the stream");
-        }
-    }
-
     private void checkOutbound(StreamAccess.Found stream, Definition definition, List<String> knownFilters) {
         Fields.check(
                 definition.start() == Definition.Start.ALL

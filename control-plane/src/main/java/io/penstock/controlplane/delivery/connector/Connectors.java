@@ -1,6 +1,5 @@
 package io.penstock.controlplane.delivery.connector;
 
-import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
@@ -165,7 +164,6 @@ class Connectors {
         String account = row.account();
         String region =
                 streams.check(account, row.definition(), row.definition().filterSubjects());
-        streams.requireLastingConsumers(account, row.definition());
         ConnectorRow held = write(account, scope -> rows.beginReset(scope, row));
         try {
             cleanup.release(account, row.id(), held.epoch());
@@ -206,7 +204,6 @@ class Connectors {
             return null;
         });
         String region = streams.check(account, settings.definition(), List.of());
-        streams.requireLastingConsumers(account, settings.definition());
         streams.createConsumer(account, id, settings.definition(), /* dryRun= */ true);
         return region;
     }
@@ -218,10 +215,6 @@ class Connectors {
             rows.requireUnchanged(scope, row, settings.name());
             return null;
         });
-        if (!ConnectorConsumer.config(row.id(), settings.definition())
-                .equals(ConnectorConsumer.config(row.id(), row.definition()))) {
-            streams.requireLastingConsumers(row.account(), settings.definition());
-        }
         boolean resumes = row.settings().paused() && !settings.paused();
         return resumes || !settings.definition().equals(row.definition())
                 ? streams.check(

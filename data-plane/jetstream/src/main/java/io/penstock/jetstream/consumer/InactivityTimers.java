@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.group.DeferredCleanup;
@@ -61,7 +62,10 @@ final class InactivityTimers {
     void restart(ConsumerState consumer) {
         countdowns.remove(consumer.name());
         long threshold = consumer.config().inactiveThreshold();
-        if (threshold > 0 && !context.account().suspended()) {
+        // A connector's consumer may inherit its stream's threshold, but must outlast any pause.
+        if (threshold > 0
+                && !ConnectorSubjects.isConsumer(consumer.name())
+                && !context.account().suspended()) {
             Countdown countdown = new Countdown(consumer.name());
             schedule(countdown, threshold);
             countdowns.add(countdown);

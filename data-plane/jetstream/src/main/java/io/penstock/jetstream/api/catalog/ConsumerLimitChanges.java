@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.catalog;
 
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.jetstream.JsError;
@@ -28,7 +29,9 @@ public final class ConsumerLimitChanges {
             return;
         }
         List<String> exceeding = stream.consumers().stream()
-                .filter(c -> (threshold > 0 && c.config().inactiveThreshold() > threshold)
+                .filter(c -> (threshold > 0
+                                && c.config().inactiveThreshold() > threshold
+                                && !ConnectorSubjects.isConsumer(c.name()))
                         || (pending > 0 && c.config().maxAckPending() > pending))
                 .map(ConsumerState::name)
                 .toList();
