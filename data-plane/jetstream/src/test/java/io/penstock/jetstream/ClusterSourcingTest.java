@@ -91,6 +91,38 @@ class ClusterSourcingTest {
     }
 
     @Test
+    void anOriginThatChangesToInterestWaitsForCopiesThatHaveNoConsumer() {
+        cluster.awaitGroups(3);
+        cluster.create("O", 3, "");
+        cluster.publish("O.a", "1", "1");
+        List<String> copies = List.of("M", "T");
+        cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3,'mirror':{'name':'O'}}"));
+        cluster.api(
+                "STREAM.CREATE.T",
+                json("{'name':'T','num_replicas':3,'sources':[{'name':'O','filter_subject':'O.a'}]}"));
+        cluster.nodes.run(5 * SECOND);
+        List<String> consumers = cluster
+                .members
+                .get(cluster.info("O").at("/cluster/leader").asText())
+                .host
+                .stream("O")
+                .machine()
+                .consumers()
+                .stream()
+                .map(consumer -> consumer.name())
+                .toList();
+        assertThat(consumers).hasSize(2);
+        consumers.forEach(name -> cluster.api("CONSUMER.DELETE.O." + name, ""));
+        cluster.publish("O.a", "2", "2");
+        cluster.update("O", 3, "O.>", json("'retention':'interest'"));
+        assertThat(cluster.info("M").at("/state/messages").asInt()).isOne();
+        cluster.nodes.run(30 * SECOND);
+        assertThat(copies)
+                .allMatch(copy -> cluster.info(copy).at("/state/messages").asInt() == 2);
+        assertThat(cluster.info("O").at("/state/messages").asInt()).isZero();
+    }
+
+    @Test
     void mirrorsAnOriginWithConsumerLimits() {
         cluster.awaitGroups(3);
         cluster.create("O", 3, json("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':5000000000}"));

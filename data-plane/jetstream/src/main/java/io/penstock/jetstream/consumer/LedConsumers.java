@@ -160,13 +160,20 @@ public final class LedConsumers implements StreamEvents {
         active.forEach(ConsumerLeader::logProgress);
     }
 
-    /** Lets the log know what was acknowledged before an update makes that decide which messages stay. */
-    public void beforeUpdate(StreamConfig next) {
+    /**
+     * Lets the log know what was acknowledged before an update makes that decide which messages stay.
+     *
+     * @param inRegion the account's streams in this region
+     */
+    public void beforeUpdate(StreamConfig next, Stream<StreamConfig> inRegion) {
         if (next.retention() != machine.config().retention()) {
             active.forEach(ConsumerLeader::trackProgress);
             logProgress();
             if (next.retention() != RetentionPolicy.LIMITS && context.group().supports(ClusterFeature.SOURCING)) {
                 CopyConsumers.makeDurable(context);
+                if (next.retention() == RetentionPolicy.INTEREST) {
+                    CopyConsumers.addMissing(context, inRegion);
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 import org.agrona.collections.LongHashSet;
 
 /**
@@ -136,7 +137,11 @@ final class AssignmentRecords {
     void update(StreamMachine stream, StreamAssignment assignment) {
         StreamLeader leader = StreamLeader.of(stream);
         if (leader != null) {
-            leader.ledConsumers().beforeUpdate(assignment.config());
+            var all = group.assignments().ofAccount(assignment.account()).spliterator();
+            leader.ledConsumers()
+                    .beforeUpdate(
+                            assignment.config(),
+                            StreamSupport.stream(all, false).map(StreamAssignment::config));
         }
         DeferredCleanup.proposeUpdate(
                 group, stream, assignment.config(), assignment.version(), result -> answer(assignment, result));

@@ -12,9 +12,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
-import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamSource;
-import io.penstock.protocol.jetstream.SubjectTransformConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -75,13 +73,10 @@ final class ConsumerRequest {
         this.source = source;
         this.config = source.config();
         this.target = target;
-        String id = NatsHash.of(
-                target.stream + " " + target.account + (target.domain.isEmpty() ? "" : " " + target.domain));
-        this.name =
-                source.isMirror() ? "JS_MIRROR_" + id : "JS_SRC_" + NatsHash.of(shared ? id + " " + source.key() : id);
+        this.name = source.consumerName(target.stream, target.account, target.domain, shared);
         this.checkedFilters = config.external() == null || config.consumer() != null
                 ? List.of()
-                : filters().stream().map(Subjects::fromUtf8).toList();
+                : source.filters().stream().map(Subjects::fromUtf8).toList();
         this.requestSubject = create(new Start(0, null), IDENTITY_LEVEL, "", "").subject();
     }
 
@@ -127,7 +122,7 @@ final class ConsumerRequest {
             wanted.put("sourcing", true);
         }
         request.put("action", "");
-        List<String> filters = filters();
+        List<String> filters = source.filters();
         if (filters.size() == 1) {
             wanted.put("filter_subject", filters.getFirst());
         } else if (filters.size() > 1) {
@@ -179,15 +174,6 @@ final class ConsumerRequest {
             metadata.put(key + "domain", target.domain);
         }
         return wanted;
-    }
-
-    private List<String> filters() {
-        return config.filterSubject().isEmpty()
-                ? config.subjectTransforms().stream()
-                        .map(SubjectTransformConfig::src)
-                        .filter(filter -> !filter.isEmpty())
-                        .toList()
-                : List.of(config.filterSubject());
     }
 
     /**

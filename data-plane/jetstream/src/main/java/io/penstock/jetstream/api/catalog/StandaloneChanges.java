@@ -126,7 +126,8 @@ final class StandaloneChanges {
     }
 
     private static void propose(StreamChange change, ApiCall call, StreamLeader stream, StreamConfig config) {
-        stream.ledConsumers().beforeUpdate(config);
+        StreamDirectory all = stream.account().shared().directory();
+        stream.ledConsumers().beforeUpdate(config, all.entries().stream().map(StreamDirectory.Entry::config));
         DeferredCleanup.proposeUpdate(stream.group(), stream.machine(), config, 0, outcome(change, call, () -> {
             Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
             call.account().advisories().stream("UPDATED", config.name(), "modify");

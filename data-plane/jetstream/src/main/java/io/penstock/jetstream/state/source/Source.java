@@ -120,6 +120,26 @@ public final class Source {
         return isMirror() ? 0 : beforeSequence.length() + beforeSubject.length() + 48;
     }
 
+    /**
+     * The name of this copy's consumer on the origin.
+     *
+     * @param shared whether another source of the stream has an origin of the same name
+     */
+    public String consumerName(String stream, String account, String domain, boolean shared) {
+        String id = NatsHash.of(stream + " " + account + (domain.isEmpty() ? "" : " " + domain));
+        return isMirror() ? "JS_MIRROR_" + id : "JS_SRC_" + NatsHash.of(shared ? id + " " + key : id);
+    }
+
+    /** The subjects that the origin is asked for, as text; empty for all. */
+    public List<String> filters() {
+        return config.filterSubject().isEmpty()
+                ? config.subjectTransforms().stream()
+                        .map(SubjectTransformConfig::src)
+                        .filter(filter -> !filter.isEmpty())
+                        .toList()
+                : List.of(config.filterSubject());
+    }
+
     public boolean isMirror() {
         return key.equals(MIRROR_KEY);
     }
