@@ -11,6 +11,7 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.egress.RawHeaders;
+import io.penstock.protocol.jetstream.ExpectedStream;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -25,6 +26,7 @@ final class BrokerClient implements AutoCloseable {
 
     private final Connection nats;
     private final String inbox;
+    private String replySuffix = "";
     private Subscription subscription;
 
     BrokerClient(Connection nats) {
@@ -65,13 +67,18 @@ final class BrokerClient implements AutoCloseable {
         }
     }
 
+    /** Makes other streams refuse the requests that are answered to the inbox. Call it before the first. */
+    void expectStream(String name) {
+        replySuffix = ExpectedStream.suffix(name);
+    }
+
     /** Sends a request whose replies come to the inbox under {@code id}. */
     void send(String subject, long id, Headers headers, byte[] body) {
         try {
             if (subscription == null) {
-                subscription = nats.subscribe(inbox + "*");
+                subscription = nats.subscribe(inbox + "*" + replySuffix);
             }
-            nats.publish(subject, inbox + id, headers, body);
+            nats.publish(subject, inbox + id + replySuffix, headers, body);
         } catch (IllegalStateException disconnected) {
             throw unavailable().causedBy(disconnected);
         }
@@ -93,7 +100,7 @@ final class BrokerClient implements AutoCloseable {
 
     long requestId(Message reply) {
         return Long.parseLong(
-                reply.getSubject(), inbox.length(), reply.getSubject().length(), 10);
+                reply.getSubject(), inbox.length(), reply.getSubject().length() - replySuffix.length(), 10);
     }
 
     long maxPayload() {

@@ -226,6 +226,7 @@ class StreamTest {
             drain(writer);
             writer.publish(elsewhere, 3);
             assertThatThrownBy(() -> drain(writer)).hasMessageContaining(stream.deadLetters() + " now takes");
+            assertThat(stream.count(stream.deadLetters())).isZero();
             assertThatThrownBy(() -> writer.publish(elsewhere, 3)).hasMessageContaining("does not take the subject");
         }
     }

@@ -19,10 +19,12 @@ import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.jetstream.state.header.ProducerPart;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.mqtt.AddedHeaders;
 import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ExpectedStream;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.mqtt.MqttHeaders;
@@ -200,6 +202,15 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     private static ProducerSequence sequenceOf(ProducerPart part) {
         return new ProducerSequence(part.producer(), part.sequence(), part.previous());
+    }
+
+    /** Refuses the message if its reply subject names another stream. */
+    void checkStream() {
+        if (ExpectedStream.excludes(reply, stream.name())
+                && Failover.formerNames(stream.machine().config()).stream()
+                        .allMatch(name -> ExpectedStream.excludes(reply, name))) {
+            refusal = JsError.STREAM_NOT_MATCH.of();
+        }
     }
 
     /** Refuses the message if it has producer headers that cannot be honoured. */

@@ -94,6 +94,7 @@ final class PublishPipeline {
     private void publish(PublishCommand command) {
         command.traceBatchPart();
         command.checkProducer();
+        command.checkStream();
         if (ownership.state() == Ownership.State.DEPOSED && !command.isOnlyTraced()) {
             giveUp(command);
             return;
