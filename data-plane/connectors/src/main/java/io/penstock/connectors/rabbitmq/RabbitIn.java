@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it.
@@ -33,6 +34,7 @@ public final class RabbitIn implements Connector {
     private static final int MAX_PREFETCH = 1_000;
     private static final int ROUNDS_PER_STREAM_CHECK = 64;
     private static final Duration POLL_WAIT = Duration.ofMillis(500);
+    private static final Set<String> DELIVERY_COUNTS = Set.of("x-delivery-count", "x-acquired-count");
 
     @Override
     public void run(ConnectorContext context) throws InterruptedException {
@@ -158,11 +160,12 @@ public final class RabbitIn implements Connector {
         }
     }
 
-    /** A queue's messages have no identity, so the tenant skips one by the checksum of its payload. */
+    /** A queue's messages have no identity, so the tenant skips one by its fingerprint. */
     private static boolean reject(StreamWriter<Received> writer, Outcome.Rejected<Received> rejected)
             throws InterruptedException {
         InboundMessage message = rejected.message();
-        return writer.reject(message, rejected.reason(), message.payloadChecksum(), /* staysInSource= */ false);
+        return writer.reject(
+                message, rejected.reason(), message.fingerprint(DELIVERY_COUNTS), /* staysInSource= */ false);
     }
 
     /** The deliveries that were taken from the buffer and are not acknowledged yet. */

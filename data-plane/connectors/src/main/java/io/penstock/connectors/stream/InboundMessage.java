@@ -3,6 +3,8 @@ package io.penstock.connectors.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.penstock.protocol.jetstream.ProducerHeaders;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A message on its way from an external system into the stream. */
 public final class InboundMessage {
@@ -81,6 +83,15 @@ public final class InboundMessage {
 
     public String payloadChecksum() {
         return checksum;
+    }
+
+    /** A checksum of source, subject, payload and headers, without those that differ between deliveries. */
+    public String fingerprint(Set<String> changingHeaders) {
+        String lasting = headers.toString()
+                .lines()
+                .filter(line -> !changingHeaders.contains(line.substring(0, line.indexOf(':'))))
+                .collect(Collectors.joining("\n"));
+        return checksum + Loops.checksum((source.name() + "\n" + subject + "\n" + lasting).getBytes(UTF_8));
     }
 
     /** Whether an outbound connector sent this message from that stream to its source. */

@@ -228,6 +228,26 @@ class RabbitTest extends RabbitFixture {
     }
 
     @Test
+    void aSkipNamesOneOfTwoMessagesWithTheSamePayload() throws Exception {
+        stream.limit("'max_msg_size':500,");
+        for (String id : List.of("first", "second")) {
+            channel.basicPublish(
+                    "",
+                    name,
+                    new AMQP.BasicProperties.Builder().correlationId(id).build(),
+                    new byte[1_000]);
+        }
+        runIn();
+        ConnectorException first = stream.awaitFailure(Cause.MESSAGE);
+        stream.skip(first);
+        await(() -> {
+            ConnectorException next = stream.progress.failure;
+            return next != null && !next.position().equals(first.position());
+        });
+        assertThat(stream.progress.skipped).hasValue(1);
+    }
+
+    @Test
     void aBusyQueueKeepsItsConnection() throws Exception {
         redeclareQueue(Map.of("x-queue-type", "quorum"));
         runIn();
