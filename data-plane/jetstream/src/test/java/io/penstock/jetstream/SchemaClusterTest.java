@@ -48,6 +48,8 @@ class SchemaClusterTest {
         assertThat(error(cluster.api("STREAM.SCHEMAS.SET.s", lookahead))).isZero();
         assertThat(error(cluster.publish("s.a", json("'y'"), "2"))).isZero();
         assertThat(error(cluster.publish("s.a", json("'x'"), "3"))).isEqualTo(19001);
+        String letters = TestingSchemas.request(3, "s.>", Binding.Mode.REJECT, "{'pattern':'\\\\p{Letter}'}");
+        assertThat(cluster.api("STREAM.SCHEMAS.SET.s", letters).toString()).contains("19008", "Unicode property");
     }
 
     @Test

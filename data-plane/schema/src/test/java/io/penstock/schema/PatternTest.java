@@ -136,4 +136,32 @@ class PatternTest {
         assertThatThrownBy(() -> nested.matches(text, new Budget(Budget.MESSAGE_STEPS)))
                 .isInstanceOf(Budget.Exhausted.class);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ' ', textBlock = """
+            \\p{Letter} é 1
+            \\P{Letter} 1 é
+            [^\\p{gc=Lu}\\p{digit}] é É
+            \\p{General_Category=Cased_Letter} é 中
+            \\p{Script=Greek} π p
+            \\p{sc=Hani} 中 π
+            \\p{ASCII} e é
+            \\p{ID_Start}\\p{IDC} é1 1é
+            \\P{ID_Continue} - _
+            [\\p{AHex}\\p{Alpha}\\p{Bidi_M}\\p{Cased}\\p{Hex}\\p{Ideo}\\p{Join_C}\\p{Lower}\\p{NChar}\\p{Upper}] ( !
+            [\\p{space}\\p{EComp}\\p{EMod}\\p{EBase}\\p{EPres}\\p{ExtPict}\\p{RI}\\P{Assigned}] 😀 !
+            """)
+    void knowsTheUnicodePropertiesOfEcmaScript(String source, String matching, String other) {
+        BoundedPattern pattern = compile(source);
+        assertThat(pattern.hasLongPropertyNames()).isTrue();
+        assertThat(pattern.matches(matching, new Budget(1_000))).isTrue();
+        assertThat(pattern.matches(other, new Budget(1_000))).isFalse();
+    }
+
+    @Test
+    void leavesOtherPropertyNamesToRe2() {
+        assertThat(compile("\\p{Lu}\\p{Greek}\\\\p{Letter}").hasLongPropertyNames())
+                .isFalse();
+        assertThatThrownBy(() -> compile("\\p{Script=Elvish}")).hasMessageContaining("Elvish");
+    }
 }

@@ -60,6 +60,8 @@ public enum ClusterFeature {
     FAILOVER(10),
     /** Held messages, nak delays and the managed fields of consumers. */
     WORKER_SETTINGS(10),
+    /** Patterns with ECMAScript's names of Unicode properties. */
+    UNICODE_PROPERTIES(11),
     /** The acks of held messages that name their consumer's generation. */
     HOLD_ACKS(11);
 

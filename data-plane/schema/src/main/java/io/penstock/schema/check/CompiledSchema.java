@@ -32,10 +32,15 @@ public final class CompiledSchema {
         PayloadType select(Framing framing, String messageType, Input payload);
     }
 
-    private record Form(Selector selector, String newSyntax) {}
+    private record Form(Selector selector, String newSyntax, boolean longPropertyNames) {
+        Form(Selector selector, String newSyntax) {
+            this(selector, newSyntax, false);
+        }
+    }
 
     private final SchemaType type;
     private final String newSyntax;
+    private final boolean longPropertyNames;
     private final Selector selector;
     private final long memoryBytes;
 
@@ -52,6 +57,7 @@ public final class CompiledSchema {
         };
         selector = form.selector;
         newSyntax = form.newSyntax;
+        longPropertyNames = form.longPropertyNames;
         memoryBytes = budget.used() * Budget.STEP_BYTES;
     }
 
@@ -69,7 +75,7 @@ public final class CompiledSchema {
     }
 
     private static Form json(JsonType type) {
-        return new Form((_, _, _) -> type, type.newSyntax());
+        return new Form((_, _, _) -> type, type.newSyntax(), type.hasLongPropertyNames());
     }
 
     private static Form protobuf(ProtoLinker linker, String content, Budget budget) {
@@ -102,6 +108,10 @@ public final class CompiledSchema {
     /** Describes what nodes of release 0.3.0 cannot compile in this schema, or returns null. */
     String newSyntax() {
         return newSyntax;
+    }
+
+    boolean hasLongPropertyNames() {
+        return longPropertyNames;
     }
 
     /** Consumes the payload's framing. */

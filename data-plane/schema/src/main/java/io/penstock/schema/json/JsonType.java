@@ -59,6 +59,10 @@ public final class JsonType implements PayloadType {
         return usesIdsInDefs ? "a $ref to an $id in $defs under an earlier draft" : null;
     }
 
+    public boolean hasLongPropertyNames() {
+        return patterns.values().stream().anyMatch(BoundedPattern::hasLongPropertyNames);
+    }
+
     Subschema root() {
         return new Subschema(this, root.getSchemaNode());
     }

@@ -30,10 +30,13 @@ public final class BoundedPattern {
             + "|\\((?:\\?(?::|<?[=!]|P?<\\w+>)?)?|\\[(?:[^\\]\\\\]++|\\\\.)*+]|" + ESCAPE_SYNTAX + "|.");
     private static final java.util.regex.Pattern EMOJI_PROPERTY = java.util.regex.Pattern.compile(
             "(?<=\\\\[pP]\\{)(?:" + String.join("|", CharClass.EMOJI_PROPERTIES.keySet()) + ")(?=})");
+    private static final java.util.regex.Pattern PROPERTY =
+            java.util.regex.Pattern.compile("(?s)\\\\(?:[pP]\\{([\\w=]++)}|.)");
 
     private final String source;
     private final long buildSteps;
     private final boolean beyondRe2;
+    private final boolean longPropertyNames;
 
     /** Built by the first match, because a check can pause and compiling cannot. Threads may each build one. */
     private volatile Automaton automaton;
@@ -53,8 +56,13 @@ public final class BoundedPattern {
         long unicodeClasses = source.split("\\\\[pP]", -1).length - 1L;
         buildSteps = 50 + 5 * size.total + forRe2.length() + unicodeClasses * UNICODE_CLASS_STEPS;
         budget.spend(buildSteps);
+        String known = PROPERTY.matcher(forRe2)
+                .replaceAll(escape -> escape.group(1) != null && UnicodeProperties.jdkClass(escape.group(1)) != null
+                        ? "\\\\pZ"
+                        : "$0");
+        longPropertyNames = !known.equals(forRe2);
         try {
-            var _ = Pattern.compile(forRe2);
+            var _ = Pattern.compile(known);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
                     "the pattern is not valid in RE2: " + e.getDescription() + ": " + e.getPattern(), e);
@@ -79,6 +87,11 @@ public final class BoundedPattern {
     /** Whether the pattern has lookaround or emoji properties. */
     public boolean isBeyondRe2() {
         return beyondRe2;
+    }
+
+    /** Whether the pattern has one of the {@link UnicodeProperties}. */
+    public boolean hasLongPropertyNames() {
+        return longPropertyNames;
     }
 
     private static String translate(String token) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ final class CharClass {
             "\\s", new int[] {'\t', '\n', '\f', '\r', ' ', ' '},
             "\\S", new int[] {0, '\t' - 1, 0x0B, 0x0B, '\r' + 1, ' ' - 1, ' ' + 1, LAST});
 
-    /** Holds only escapes that RE2 has accepted, so its size is bounded by RE2's tables. */
+    /** Holds only valid escapes in one spelling, so the Unicode tables bound its size. */
     private static final Map<String, IntPredicate> PROPERTIES = new ConcurrentHashMap<>();
 
     private final boolean negated;
@@ -52,7 +53,7 @@ final class CharClass {
         properties = NO_PROPERTIES;
     }
 
-    /** The text must be valid in RE2, apart from {@link #EMOJI_PROPERTIES}. */
+    /** The text must be valid in RE2, apart from {@link #EMOJI_PROPERTIES} and {@link UnicodeProperties}. */
     CharClass(String text) {
         negated = text.startsWith("[^");
         String members = text.startsWith("[") ? text.substring(negated ? 2 : 1, text.length() - 1) : text;
@@ -68,7 +69,7 @@ final class CharClass {
                     ranges.add(new int[] {shorthand[i], shorthand[i + 1]});
                 }
             } else if (part.startsWith("\\p") || part.startsWith("\\P")) {
-                named.add(PROPERTIES.computeIfAbsent(part, CharClass::property));
+                named.add(named(part));
             } else if (at + 1 < parts.size() && parts.get(at).equals("-")) {
                 ranges.add(new int[] {codePoint(part), codePoint(parts.get(at + 1))});
                 at += 2;
@@ -106,17 +107,30 @@ final class CharClass {
         };
     }
 
+    private static IntPredicate named(String escape) {
+        String jdkClass = UnicodeProperties.jdkClass(escape.substring(2).replaceAll("[{}]", ""));
+        if (jdkClass == null) {
+            return PROPERTIES.computeIfAbsent(escape, CharClass::property);
+        }
+        return PROPERTIES.computeIfAbsent(
+                (escape.charAt(1) == 'P' ? "[^" : "[") + jdkClass + "]",
+                text -> withAsciiTable(Pattern.compile(text).asMatchPredicate()));
+    }
+
     private static IntPredicate property(String escape) {
         IntPredicate emoji = EMOJI_PROPERTIES.get(escape.substring(2).replaceAll("[{}]", ""));
         if (emoji != null) {
             return escape.charAt(1) == 'P' ? emoji.negate() : emoji;
         }
-        var pattern = com.google.re2j.Pattern.compile(escape);
+        return withAsciiTable(com.google.re2j.Pattern.compile(escape)::matches);
+    }
+
+    private static IntPredicate withAsciiTable(Predicate<String> pattern) {
         boolean[] ascii = new boolean[ASCII];
         for (int point = 0; point < ASCII; point++) {
-            ascii[point] = pattern.matches(Character.toString(point));
+            ascii[point] = pattern.test(Character.toString(point));
         }
-        return point -> point < ASCII ? ascii[point] : pattern.matches(Character.toString(point));
+        return point -> point < ASCII ? ascii[point] : pattern.test(Character.toString(point));
     }
 
     private static int[] merged(List<int[]> ranges) {

@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.schema.SchemaChange;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.OwnError;
 import java.nio.charset.StandardCharsets;
@@ -65,12 +66,13 @@ public final class SchemaRequests {
     /** Takes a prepared change through the log. */
     private record Setting(ApiCall call, StreamLeader stream, SchemaChange change) implements Waiter {
         void prepared(RuntimeException failure) {
+            ApiError refusal = failure == null ? change.refusalByOlderNodes(stream.group()::supports) : null;
             if (failure != null) {
                 end();
                 Responder.failed(call, TYPE, failure);
-            } else if (!stream.group().supports(ClusterFeature.SCHEMA_SYNTAX) && change.refusalByOlderNodes() != null) {
+            } else if (refusal != null) {
                 end();
-                Responder.error(call, TYPE, change.refusalByOlderNodes());
+                Responder.error(call, TYPE, refusal);
             } else if (Calls.stillLed(call, TYPE, stream)) {
                 stream.group().propose(RecordType.SCHEMAS, stream.id(), change.record(), this);
             } else {

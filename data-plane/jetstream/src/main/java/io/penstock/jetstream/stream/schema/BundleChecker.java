@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -15,6 +16,7 @@ import io.penstock.schema.Verdict;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.check.MessageCheck;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,9 +240,12 @@ public final class BundleChecker {
         return state;
     }
 
-    /** Names a compiled schema that nodes below cluster version 10 cannot compile, or returns null. */
-    String newSyntax() {
-        return compiled.newSyntax();
+    /** Names what some node of the cluster cannot compile, or returns null. */
+    String newSyntax(Predicate<ClusterFeature> supported) {
+        if (compiled.hasLongPropertyNames() && !supported.test(ClusterFeature.UNICODE_PROPERTIES)) {
+            return "a pattern has a Unicode property outside RE2";
+        }
+        return supported.test(ClusterFeature.SCHEMA_SYNTAX) ? null : compiled.newSyntax();
     }
 
     /** Why compiling failed, or null. */

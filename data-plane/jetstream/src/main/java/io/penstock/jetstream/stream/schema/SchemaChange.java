@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schema.StoredSchemas;
@@ -14,6 +15,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.schema.Bundle;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A request to replace a stream's schemas. A schema thread reads and compiles it; then it belongs to the loop. */
 public final class SchemaChange {
@@ -40,8 +42,8 @@ public final class SchemaChange {
     }
 
     /** Returns the refusal for a cluster with nodes that cannot compile the prepared bundle, or null if all can. */
-    public ApiError refusalByOlderNodes() {
-        String syntax = checker == null ? null : checker.newSyntax();
+    public ApiError refusalByOlderNodes(Predicate<ClusterFeature> supported) {
+        String syntax = checker == null ? null : checker.newSyntax(supported);
         return syntax == null
                 ? null
                 : OwnError.CLUSTER_NOT_UPGRADED.of(syntax + ", which needs all servers of the cluster to be upgraded");
