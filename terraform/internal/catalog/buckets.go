@@ -58,7 +58,7 @@ var ObjectBucket = &engine.Kind{
 	DryRun:       true,
 	Example:      "such as acme/prod/orders/invoices",
 	Shape:        tidy,
-	Plan:         planStorage,
+	Plan:         planBucket,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("objects", "bytes"),
 	Attrs:        append(bucketAttrs("object bucket", objectBucketFields, nil), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
@@ -89,11 +89,17 @@ var bucketNotes = []kind.Attr{
 	{Name: "compression", Doc: "Whether it is compressed on disk"},
 	placement(),
 	metadata(),
+	managed(),
 	protection("the bucket"),
 }
 
 func planKvBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	promotes(step)
+	return planBucket(ctx, env, step)
+}
+
+func planBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	planManaged(step)
 	return planStorage(ctx, env, step)
 }
 

@@ -147,6 +147,7 @@ var kvBucketFields = []kind.Attr{
 	{Name: "mirror", Type: kind.Object, Mode: kind.Follow, Change: kind.Refused, Attrs: streamSourceFields},
 	{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Attrs: streamSourceFields},
 	{Name: "republish", Type: kind.Object, Mode: kind.Follow, Attrs: republishFields},
+	{Name: "managed_fields", Type: kind.List, Mode: kind.Follow, Doc: "Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields."},
 }
 
 var objectBucketFields = []kind.Attr{
@@ -160,4 +161,5 @@ var objectBucketFields = []kind.Attr{
 	{Name: "placement", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Attrs: placementFields},
 	{Name: "metadata", Type: kind.Map, Mode: kind.Follow},
 	{Name: "deletion_protection", Type: kind.Bool, Mode: kind.Follow, Unset: kind.ByServer, Doc: "While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error."},
+	{Name: "managed_fields", Type: kind.List, Mode: kind.Follow, Doc: "Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields."},
 }

@@ -154,6 +154,7 @@ export const KV_BUCKET_FIELDS: readonly ApiField[] = [
   { name: "mirror", type: "object", change: "never", members: STREAM_SOURCE_FIELDS },
   { name: "sources", type: "objects", members: STREAM_SOURCE_FIELDS },
   { name: "republish", type: "object", members: REPUBLISH_FIELDS },
+  { name: "managed_fields", type: "list" },
 ];
 
 // prettier-ignore
@@ -168,4 +169,5 @@ export const OBJECT_BUCKET_FIELDS: readonly ApiField[] = [
   { name: "placement", type: "object", members: PLACEMENT_FIELDS },
   { name: "metadata", type: "map" },
   { name: "deletion_protection", type: "flag", serverDefault: true },
+  { name: "managed_fields", type: "list" },
 ];

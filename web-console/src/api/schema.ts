@@ -8177,6 +8177,8 @@ export interface components {
             mirror: components["schemas"]["StreamSource"] | null;
             sources: components["schemas"]["StreamSource"][];
             republish: components["schemas"]["Republish"] | null;
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             account_id: string;
             stream_name: components["schemas"]["StreamName"];
@@ -8247,6 +8249,8 @@ export interface components {
             mirror?: components["schemas"]["StreamSource"];
             sources?: components["schemas"]["StreamSource"][];
             republish?: components["schemas"]["Republish"];
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
         };
         KvBucketPage: {
             data: components["schemas"]["KvBucket"][];
@@ -8302,6 +8306,8 @@ export interface components {
             mirror?: components["schemas"]["StreamSource"] | null;
             sources?: components["schemas"]["StreamSource"][] | null;
             republish?: components["schemas"]["Republish"] | null;
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[] | null;
         };
         KvChange: {
             key: string;
@@ -9120,6 +9126,8 @@ export interface components {
             };
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection: boolean;
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             account_id: string;
             stream_name: components["schemas"]["StreamName"];
@@ -9164,6 +9172,8 @@ export interface components {
             };
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[];
         };
         ObjectBucketPage: {
             data: components["schemas"]["ObjectBucket"][];
@@ -9199,6 +9209,8 @@ export interface components {
             } | null;
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
+            /** @description Fields that keep their values when an application declares the bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
+            managed_fields?: string[] | null;
         };
         ObjectItem: {
             name: string;

@@ -2,6 +2,8 @@ import { useForm } from '@mantine/form';
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, body, dryBody } from '../api/client';
+import { withManaged } from '../api/field';
+import { KV_BUCKET_FIELDS } from '../api/fields.gen';
 import { useRefresh } from '../api/queries';
 import type { DryRun, KvBucket, KvBucketCreate, KvBucketPatch, ObjectBucket } from '../api/types';
 import { type ApiError, asApiError } from '../api/error';
@@ -57,7 +59,8 @@ const read = async (account: string, kind: BucketKind, bucket: string): Promise<
 
 async function send(account: string, kind: BucketKind, form: BucketForm, dry: boolean) {
   const params = { path: { account }, ...(dry ? { query: { dry_run: true } } : { header: { 'Idempotency-Key': newIdempotencyKey() } }) };
-  return kind === 'kv' ? api.POST('/v1/accounts/{account}/kv', { params, body: toBucket(form) as KvBucketCreate }) : api.POST('/v1/accounts/{account}/objects', { params, body: toBucket(form) });
+  const config = withManaged(toBucket(form), KV_BUCKET_FIELDS, {});
+  return kind === 'kv' ? api.POST('/v1/accounts/{account}/kv', { params, body: config as KvBucketCreate }) : api.POST('/v1/accounts/{account}/objects', { params, body: config });
 }
 
 async function patch(account: string, kind: BucketKind, bucket: string, list: readonly Change[], etag: string, dry: boolean) {

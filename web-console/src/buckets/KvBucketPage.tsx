@@ -21,6 +21,7 @@ import { Listing } from '../ui/Listing';
 import { Empty, NoMatch } from '../ui/states';
 import { useTableKeys } from '../ui/use-table-keys';
 import { OriginsSection } from '../origins/OriginsSection';
+import { ManagedFields } from '../streams/ManagedFields';
 import { BucketHead } from './BucketHead';
 import { EntryViewer } from './EntryViewer';
 import { KeyWatch } from './KeyWatch';
@@ -118,6 +119,7 @@ export function KvBucketPage() {
           {adding ? (
             <NewEntryDialog account={account} bucket={name} taken={keys.rows.map(keyOf)} onClose={() => setAdding(false)} onDone={(key) => go({ key, q: undefined })} />
           ) : null}
+          <ManagedFields account={account} stream={data.stream_name} kind="kv" config={data} />
         </>
       )}
     </Listing>

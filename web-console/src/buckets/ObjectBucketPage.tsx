@@ -27,6 +27,7 @@ import { Empty, NoMatch } from '../ui/states';
 import { Exact } from '../ui/Tip';
 import { useTableKeys } from '../ui/use-table-keys';
 import { BucketRegion } from '../origins/OriginsSection';
+import { ManagedFields } from '../streams/ManagedFields';
 import { BucketHead } from './BucketHead';
 import { isMissing, NoBucket } from './NoBucket';
 import { ObjectUpload } from './ObjectUpload';
@@ -98,6 +99,7 @@ export function ObjectBucketPage() {
               </>
             )}
           </Listing>
+          <ManagedFields account={account} stream={data.stream_name} kind="object" config={data} />
         </>
       )}
     </Listing>

@@ -18,6 +18,8 @@ it('creates the bucket that the form shows', async () => {
   await user.click(screen.getByRole('button', { name: 'Create KV bucket' }));
   await expect.poll(() => router.state.location.pathname).toBe(`${A}/kv/flags`);
   expect(state.access.kv.get('flags')?.bucket).toMatchObject({ history: 5, ttl: '0s', max_bytes: -1 });
+  await user.click(await screen.findByRole('button', { name: 'Release history' }));
+  await expect.poll(() => state.access.kv.get('flags')?.bucket.managed_fields).toEqual(['num_replicas']);
 });
 
 it('browses keys, and saves a value from the revision that was seen', async () => {

@@ -326,7 +326,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
               <dd>{exactTime(consumer.created_at, zone)}</dd>
             </dl>
           </Section>
-          <ManagedFields account={account} stream={stream.name} consumer={consumer.name} config={consumer} />
+          <ManagedFields account={account} stream={stream.name} kind="consumer" config={consumer} />
         </div>
       </div>
       <Section title="History">

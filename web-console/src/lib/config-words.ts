@@ -1,9 +1,9 @@
 import { durationShort } from './duration';
 import { bytes, count } from './format';
 import { namesOf } from '../api/field';
-import { CONSUMER_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
+import { CONSUMER_FIELDS, KV_BUCKET_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
 
-const FIELDS = [...STREAM_FIELDS, ...CONSUMER_FIELDS];
+const FIELDS = [...STREAM_FIELDS, ...CONSUMER_FIELDS, ...KV_BUCKET_FIELDS];
 const SIZES = new Set(namesOf(FIELDS, 'size'));
 const SPANS = new Set(namesOf(FIELDS, 'duration'));
 const COUNTS = new Set(namesOf(FIELDS, 'number'));

@@ -56,7 +56,7 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
             </Section>
           );
         })}
-        <ManagedFields account={account} stream={stream.name} config={stream} />
+        <ManagedFields account={account} stream={stream.name} kind="stream" config={stream} />
       </div>
       <aside>
         <div className="line" style={{ marginBottom: 12 }}>

@@ -35,8 +35,8 @@ export const STREAM_SHARE: readonly Attribute[] = [
   duration('expires_in'),
 ];
 
-export const KV_BUCKET: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(KV_BUCKET_FIELDS, { compression: null, history: null })];
+export const KV_BUCKET: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(except(KV_BUCKET_FIELDS, 'managed_fields'), { compression: null, history: null })];
 
-export const OBJECT_BUCKET: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(OBJECT_BUCKET_FIELDS, { compression: null })];
+export const OBJECT_BUCKET: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(except(OBJECT_BUCKET_FIELDS, 'managed_fields'), { compression: null })];
 
 export const KV_ENTRY: readonly Attribute[] = [reference('account', 'account_id'), { ...reference('bucket', 'bucket'), key: (object) => `kv_bucket ${object.account_id}/${object.bucket}` }, needed('key'), needed('value')];

@@ -52,6 +52,8 @@ KvBucketCreate:
     mirror: {$ref: '#/components/schemas/StreamSource', x-change: never}
     sources: {type: array, items: {$ref: '#/components/schemas/StreamSource'}}
     republish: {$ref: '#/components/schemas/Republish'}
+    managed_fields: {type: array, items: {type: string}, description: 'Fields that keep their values when an application declares the
+        bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields.'}
 
 KvBucketPatch:
   type: object

@@ -38,6 +38,8 @@ ObjectBucketCreate:
     metadata: {type: object, additionalProperties: {type: string}}
     deletion_protection: {type: boolean, description: 'While true a deletion is refused, here with 409 deletion_protected and for
         NATS clients with a JetStream error.', x-server-default: true}
+    managed_fields: {type: array, items: {type: string}, description: 'Fields that keep their values when an application declares the
+        bucket again. A request without this list adds the fields that it sets. Send a shorter list to release fields.'}
 
 ObjectBucketPatch:
   type: object

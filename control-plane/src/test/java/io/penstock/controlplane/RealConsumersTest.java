@@ -190,6 +190,28 @@ class RealConsumersTest extends ApiTest {
         assertThat(api.get(stream).text("max_msgs")).isEqualTo("-1");
     }
 
+    @Test
+    void aBucketKeepsItsManagedSettingsUntilTheyAreReleased() {
+        String bucket = stream.replace("streams/JOBS", "kv/b");
+        String declared = json("name:'KV_b',subjects:['$KV.b.>'],max_msgs_per_subject:1,discard:'new',deny_delete:true,"
+                        + "allow_rollup_hdrs:true,allow_direct:true,duplicate_window:120000000000")
+                .toString();
+        client.ask("$JS.API.STREAM.CREATE.KV_b", declared);
+        assertThat(patch(bucket, "history:10,ttl:'1m',limit_marker_ttl:'1m',max_value_size:99")
+                        .body()
+                        .path("managed_fields"))
+                .extracting(JsonNode::asText)
+                .containsExactly("history", "limit_marker_ttl", "max_value_size", "ttl");
+        for (String verb : List.of("CREATE", "UPDATE")) {
+            assertThat(client.ask("$JS.API.STREAM." + verb + ".KV_b", declared).toString())
+                    .contains("\"max_msgs_per_subject\":10");
+        }
+        patch(bucket, "managed_fields:['limit_marker_ttl','max_value_size']");
+        client.ask("$JS.API.STREAM.UPDATE.KV_b", declared);
+        assertThat(Stream.of("history", "max_value_size").map(api.get(bucket)::text))
+                .containsExactly("1", "99");
+    }
+
     private Answer patch(String path, String fields) {
         return api.patch(path, json(fields), "If-Match", "*");
     }

@@ -19,6 +19,8 @@ public final class Configs {
     public static final ConfigCodec OBJECT_BUCKET;
     public static final ManagedFields STREAM_MANAGED;
     public static final ManagedFields CONSUMER_MANAGED;
+    public static final ManagedFields KV_MANAGED;
+    public static final ManagedFields OBJECT_MANAGED;
 
     static {
         JsonNode document = readDocument();
@@ -28,8 +30,21 @@ public final class Configs {
         Map<String, Kind> consumer = settings(document, "ConsumerCreate");
         consumer.put("durable_name", new Kind.Text(List.of()));
         CONSUMER = new ConfigCodec(consumer);
-        STREAM_MANAGED = managed(document, "StreamCreate");
-        CONSUMER_MANAGED = managed(document, "ConsumerCreate");
+        STREAM_MANAGED = managed(document, "StreamCreate", Map.of());
+        CONSUMER_MANAGED = managed(document, "ConsumerCreate", Map.of());
+        KV_MANAGED = managed(
+                document,
+                "KvBucketCreate",
+                Map.of(
+                        "ttl",
+                        "max_age",
+                        "history",
+                        "max_msgs_per_subject",
+                        "max_value_size",
+                        "max_msg_size",
+                        "limit_marker_ttl",
+                        "subject_delete_marker_ttl"));
+        OBJECT_MANAGED = managed(document, "ObjectBucketCreate", Map.of("ttl", "max_age"));
     }
 
     private Configs() {}
@@ -43,15 +58,17 @@ public final class Configs {
     }
 
     /** A declaration cannot change a fixed field, a pause or the deletion protection, so those are never managed. */
-    private static ManagedFields managed(JsonNode document, String schema) {
-        return new ManagedFields(document.requiredAt("/components/schemas/" + schema + "/properties")
-                .propertyStream()
-                .filter(field ->
-                        !"never".equals(field.getValue().path("x-change").asText()))
-                .map(Map.Entry::getKey)
-                .filter(name -> !List.of(ManagedFields.FIELD, "pause_until", "deletion_protection")
-                        .contains(name))
-                .collect(Collectors.toSet()));
+    private static ManagedFields managed(JsonNode document, String schema, Map<String, String> brokerNames) {
+        return new ManagedFields(
+                document.requiredAt("/components/schemas/" + schema + "/properties")
+                        .propertyStream()
+                        .filter(field -> !"never"
+                                .equals(field.getValue().path("x-change").asText()))
+                        .map(Map.Entry::getKey)
+                        .filter(name -> !List.of(ManagedFields.FIELD, "pause_until", "deletion_protection")
+                                .contains(name))
+                        .collect(Collectors.toSet()),
+                brokerNames);
     }
 
     private static Map<String, Kind> settings(JsonNode document, String schema) {

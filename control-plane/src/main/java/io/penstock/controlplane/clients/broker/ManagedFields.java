@@ -9,9 +9,11 @@ import io.penstock.protocol.text.WorkerSettings;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The fields that an application's declaration leaves alone: a list in the API, and a metadata key in the broker. Pure. */
 public final class ManagedFields {
@@ -19,7 +21,11 @@ public final class ManagedFields {
 
     private final Set<String> manageable;
 
-    ManagedFields(Set<String> manageable) {
+    /** The fields that have another name in the broker. */
+    private final Map<String, String> brokerNames;
+
+    ManagedFields(Set<String> manageable, Map<String, String> brokerNames) {
+        this.brokerNames = brokerNames;
         this.manageable = new TreeSet<>(manageable);
     }
 
@@ -39,7 +45,7 @@ public final class ManagedFields {
         }
         ObjectNode out = config.<ObjectNode>deepCopy().without(FIELD);
         if (!fields.equals(stored)) {
-            String names = fields.stream().map(ManagedFields::brokerName).collect(Collectors.joining(" "));
+            String names = fields.stream().map(this::brokerName).collect(Collectors.joining(" "));
             out.withObjectProperty("metadata").put(MANAGED_FIELDS_KEY, names);
         }
         return out;
@@ -83,8 +89,12 @@ public final class ManagedFields {
     }
 
     /** A copy of the broker's configuration with the list as a field. */
-    static ObjectNode asField(JsonNode config) {
-        ObjectNode out = without(config);
+    ObjectNode asField(JsonNode config) {
+        return listInto(without(config), config);
+    }
+
+    /** Adds the list of the broker's configuration to {@code out}. */
+    public ObjectNode listInto(ObjectNode out, JsonNode config) {
         ArrayNode list = out.putArray(FIELD);
         of(config).forEach(list::add);
         return out;
@@ -96,21 +106,25 @@ public final class ManagedFields {
         return !before.path(FIELD).valueStream().allMatch(kept::contains);
     }
 
-    private static Set<String> of(JsonNode config) {
+    private Set<String> of(JsonNode config) {
         return WorkerSettings.managedFields(
                         config.path("metadata").path(MANAGED_FIELDS_KEY).asText())
                 .stream()
-                .map(ManagedFields::apiName)
+                .map(this::apiName)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static String apiName(String name) {
-        String field = name.replace(ConsumerMetadata.PREFIX, "");
-        return brokerName(field).equals(name) ? field : name;
+    private String apiName(String name) {
+        return Stream.concat(brokerNames.keySet().stream(), Stream.of(name.replace(ConsumerMetadata.PREFIX, "")))
+                .filter(field -> brokerName(field).equals(name))
+                .findFirst()
+                .orElse(name);
     }
 
-    private static String brokerName(String field) {
+    private String brokerName(String field) {
         String key = ConsumerMetadata.PREFIX + field;
-        return ConsumerMetadata.FIELDS.contains(field) || ArchiveSetting.isKey(key) ? key : field;
+        return ConsumerMetadata.FIELDS.contains(field) || ArchiveSetting.isKey(key)
+                ? key
+                : brokerNames.getOrDefault(field, field);
     }
 }

@@ -71,7 +71,8 @@ public final class Views {
     }
 
     public static ObjectNode streamConfig(JsonNode config) {
-        return Configs.STREAM.toApi(ArchiveSetting.asFields(MetadataFlag.hidden(ManagedFields.asField(config))));
+        return Configs.STREAM.toApi(
+                ArchiveSetting.asFields(MetadataFlag.hidden(Configs.STREAM_MANAGED.asField(config))));
     }
 
     public static ObjectNode consumer(String accountId, ConsumerInfo info) {
@@ -114,7 +115,7 @@ public final class Views {
     }
 
     public static ObjectNode consumerConfig(JsonNode config) {
-        return Configs.CONSUMER.toApi(ConsumerMetadata.asFields(ManagedFields.asField(config)));
+        return Configs.CONSUMER.toApi(ConsumerMetadata.asFields(Configs.CONSUMER_MANAGED.asField(config)));
     }
 
     /** Of a stream with our own setting. */

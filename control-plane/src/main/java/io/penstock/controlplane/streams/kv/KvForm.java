@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
@@ -31,6 +32,11 @@ public final class KvForm implements Buckets.Form {
     @Override
     public ConfigCodec codec() {
         return Configs.KV_BUCKET;
+    }
+
+    @Override
+    public ManagedFields managed() {
+        return Configs.KV_MANAGED;
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
@@ -26,6 +27,11 @@ final class ObjectForm implements Buckets.Form {
     @Override
     public ConfigCodec codec() {
         return Configs.OBJECT_BUCKET;
+    }
+
+    @Override
+    public ManagedFields managed() {
+        return Configs.OBJECT_MANAGED;
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
+import io.penstock.controlplane.clients.broker.ManagedFields;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.Commands;
@@ -57,6 +58,8 @@ public class Buckets {
 
         ConfigCodec codec();
 
+        ManagedFields managed();
+
         /** The whole stream of a new bucket; durations in nanoseconds, unset fields left out. */
         ObjectNode stream(String name, ObjectNode settings);
 
@@ -90,7 +93,8 @@ public class Buckets {
         StreamAccess.CreationContext context = access.creationContext(account, form.kind().stream(name));
         Streams.NewStream wanted = new Streams.NewStream(
                 form.kind(),
-                StreamForms.withDefaults(form.stream(name, settings), context.replicas()),
+                form.managed()
+                        .apply(StreamForms.withDefaults(form.stream(name, settings), context.replicas()), settings),
                 protection == null ? context.protects() : protection,
                 replaceDeleted);
         return commands.resumable(earlier -> view(form, streams.create(account, context, wanted.after(earlier))))
@@ -117,7 +121,7 @@ public class Buckets {
         ObjectNode before = view(form, current);
         Etags.require(ifMatch, before.path("etag").asText());
         ObjectNode patch = form.patch(current.info().config(), settings);
-        ObjectNode config = streams.edited(current, patch, protection);
+        ObjectNode config = form.managed().apply(streams.edited(current, patch, protection), settings);
         return commands.of(() -> view(form, streams.update(current, form.kind(), config)))
                 .plan(() -> {
                     StreamAccess.Found after = streams.tryUpdate(current, config);
@@ -164,6 +168,7 @@ public class Buckets {
         out.put("stream_name", found.name());
         out.setAll(form.codec().toApi(form.settings(info.config())));
         out.put("deletion_protection", found.deletionProtection());
+        form.managed().listInto(out, info.config());
         form.describe(info, out);
         out.put("bytes", info.bytes());
         out.set("created_at", Views.time(info.created()));
