@@ -11,7 +11,7 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.egress.RawHeaders;
-import io.penstock.protocol.jetstream.ExpectedStream;
+import io.penstock.protocol.text.ExpectedStream;
 import java.io.IOException;
 import java.time.Duration;
 

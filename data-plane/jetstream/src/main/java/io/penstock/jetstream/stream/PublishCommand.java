@@ -24,10 +24,10 @@ import io.penstock.jetstream.stream.mqtt.AddedHeaders;
 import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.jetstream.ExpectedStream;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.mqtt.MqttHeaders;
+import io.penstock.protocol.text.ExpectedStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
 

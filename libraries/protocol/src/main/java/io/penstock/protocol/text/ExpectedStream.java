@@ -1,4 +1,4 @@
-package io.penstock.protocol.jetstream;
+package io.penstock.protocol.text;
 
 import java.util.HexFormat;
 
