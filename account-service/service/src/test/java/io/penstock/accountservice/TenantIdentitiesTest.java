@@ -2,6 +2,7 @@ package io.penstock.accountservice;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
@@ -49,6 +50,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -143,11 +145,7 @@ class TenantIdentitiesTest {
         assertThat(TenantKeys.isTenantHeld(claims(), key.publicKey())).isTrue();
         assertThat(claims().signingKey(key.publicKey()).orElseThrow().scope().role())
                 .isEqualTo("penstock-management-tenant");
-        NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
-        String jwt = JwtEncoder.encode(
-                UserClaims.of(user.publicKey(), "ann", accountKey, UserLimits.SCOPED, List.of()), key, 1);
-        String creds = new String(CredentialsFile.write(jwt, user.seed()), UTF_8);
-        Connection client = connect(creds);
+        Connection client = connect(signedAt(1));
 
         assertThat(issue("own", "ann").text("code")).isEqualTo("tenant_held_key");
         assertThat(api.post(groups + "own/actions/rotate", Map.of("keep_previous_seconds", 0))
@@ -158,6 +156,39 @@ class TenantIdentitiesTest {
 
         ok(register("again", key.publicKey(), true));
         assertThat(claims().signingKey(key.publicKey()).orElseThrow().scope()).isNull();
+    }
+
+    @Test
+    void revokingAllUsersCoversAJwtThatIsDatedAheadAndNoLaterOne() throws Exception {
+        ok(register("own", key.publicKey(), false));
+        long ahead = Instant.now().getEpochSecond() + 55;
+        String leaked = signedAt(ahead);
+        connect(leaked).close();
+
+        ok(revoke("*"));
+
+        assertThat(claims().revocations().get("*")).isGreaterThanOrEqualTo(ahead);
+        assertThatThrownBy(() -> connect(leaked)).hasMessageContaining("Authorization Violation");
+        long next = claims().revocations().get("*") + 1;
+        connect(signedAt(next)).close();
+        Answer management =
+                ok(api.post(account + "/management-credential", Map.of("ttl_seconds", 30, "purpose", "test")));
+        connect(new String(
+                        CredentialsFile.write(
+                                management.text("jwt"), management.text("seed").getBytes(UTF_8)),
+                        UTF_8))
+                .close();
+        Answer issued = issueToService();
+        connect(issued.text("creds")).close();
+        ok(api.post(
+                account + "/revocations", Map.of("user_public_key", issued.text("user_public_key"), "before", next)));
+    }
+
+    private String signedAt(long second) {
+        NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
+        String jwt = JwtEncoder.encode(
+                UserClaims.of(user.publicKey(), "ann", accountKey, UserLimits.SCOPED, List.of()), key, second);
+        return new String(CredentialsFile.write(jwt, user.seed()), UTF_8);
     }
 
     @Test

@@ -56,6 +56,11 @@ public interface Account {
 
     void setManaged(boolean managed);
 
+    /** Whether its tenant holds any of its signing keys. */
+    boolean hasTenantKeys();
+
+    void setTenantKeys(boolean any);
+
     /** Whether none of its messages and interest cross a gateway. */
     boolean isRegionLocal();
 

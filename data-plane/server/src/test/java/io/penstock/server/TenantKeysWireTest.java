@@ -154,9 +154,24 @@ class TenantKeysWireTest extends MqttCases {
 
         connect(phoneOf("bob"));
         connect(id("~alice~phone"));
+        assertThat(open().handshake(id("~alice~phone").login("device", identities.bearer(USER))))
+                .hasToString("CONNACK 0x85");
 
         assertThat(connect(phoneOf("alice").persistent()).receive().payload()).isEqualTo("kept");
         assertThat(open().handshake(phoneOf("n".repeat(250)))).hasToString("CONNACK 0x85");
+    }
+
+    @Test
+    void aUserNamedLikeANamelessUsersKeyHasItsOwnSessions() {
+        String nameless =
+                JwtEncoder.encode(UserClaims.of(USER.publicKey(), "", identities.account(), BEARER, List.of()), KEY, 1);
+        Connect phone = id("phone").login("any", nameless).persistent();
+        subscriber(phone, "nameless/in", 1).close();
+        assertThat(connect().publish(Publish.of("nameless/in", "kept", 1))).isZero();
+
+        connect(phoneOf(USER.publicKey()));
+
+        assertThat(connect(phone).receive().payload()).isEqualTo("kept");
     }
 
     /** Each login has a new key. */

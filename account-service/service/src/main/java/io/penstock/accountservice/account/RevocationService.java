@@ -19,13 +19,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /** Revocations: an append-only log, of which the claims show what is in force. */
 @ApplicationScoped
 public class RevocationService {
     /** Nodes whose clocks run late still see a token as valid for this long after it expired. */
     private static final long PRUNE_MARGIN_SECONDS = 3600;
+
+    /** Nodes admit an {@code iat} that is one minute ahead. Anything far beyond that comes from a node's wrong clock. */
+    private static final long MAX_LEAD_SECONDS = 120;
 
     private final Accounts accounts;
     private final Revocations revocations;
@@ -58,24 +63,38 @@ public class RevocationService {
     /**
      * Voids every token of a user (or of all, `*`) issued until a unix second, or until now without one; returns that second. One
      * that an earlier revocation already voids stays void: the later second counts.
+     *
+     * @param latestTenantIat by an account's public key, the latest {@code iat} that nodes have seen from its tenant
      */
-    public long revoke(Statement statement, String accountId, String userPublicKey, String reason, Long before) {
+    public long revoke(
+            Statement statement,
+            String accountId,
+            String userPublicKey,
+            String reason,
+            Long before,
+            ToLongFunction<String> latestTenantIat) {
         checkKey(userPublicKey);
-        if (before != null && (before < 1 || before > clock.instant().getEpochSecond() + 1)) {
-            throw ProblemException.invalid("before must be a unix second that is not in the future");
-        }
+        long seen = userPublicKey.equals("*") && before == null
+                ? publicKeyIfTenantSigns(accountId)
+                        .map(latestTenantIat::applyAsLong)
+                        .orElse(0L)
+                : 0;
         RevocationEvent revoked = Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             long now = clock.instant().getEpochSecond();
+            // A token issued just after an earlier revocation carries that second plus one, which may be ahead of now.
+            long lastIssued = Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1);
+            if (before != null && (before < 1 || before > Math.max(now + 1, lastIssued))) {
+                throw ProblemException.invalid("before must be a unix second that is not in the future");
+            }
             Map<String, RevocationEvent> inForce = revocations.inForce(accountId);
             if (!userPublicKey.equals("*")
                     && issuances.lastExpiry(accountId, userPublicKey).isEmpty()) {
                 RevocationLimit.requireRoomFor(userPublicKey, inForce);
             }
-            // A token issued just after an earlier revocation carries that second plus one, which may be ahead of now.
             RevocationEvent earlier = inForce.get(userPublicKey);
             long second = before == null
-                    ? Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1)
+                    ? Math.max(lastIssued, Math.min(seen, now + MAX_LEAD_SECONDS))
                     : Math.max(before, earlier == null ? 0 : earlier.revokedAt);
             RevocationEvent event =
                     append(statement, account, userPublicKey, RevocationEvent.Kind.REVOKED, second, reason);
@@ -88,6 +107,12 @@ public class RevocationService {
         });
         journal.append(revoked);
         return revoked.revokedAt;
+    }
+
+    private Optional<String> publicKeyIfTenantSigns(String accountId) {
+        return Transaction.call(() -> accounts.findByIdOptional(accountId)
+                .filter(_ -> !groups.tenantKeys(accountId).isEmpty())
+                .map(account -> account.publicKey));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.RestoreState;
+import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
@@ -30,6 +31,7 @@ public class ManagementCredentials {
 
     private final Accounts accounts;
     private final Groups groups;
+    private final Revocations revocations;
     private final UserSigner signer;
     private final IssueLimits limits;
     private final AuditLog audit;
@@ -40,6 +42,7 @@ public class ManagementCredentials {
     ManagementCredentials(
             Accounts accounts,
             Groups groups,
+            Revocations revocations,
             UserSigner signer,
             IssueLimits limits,
             AuditLog audit,
@@ -47,6 +50,7 @@ public class ManagementCredentials {
             Clock clock) {
         this.accounts = accounts;
         this.groups = groups;
+        this.revocations = revocations;
         this.signer = signer;
         this.limits = limits;
         this.audit = audit;
@@ -99,8 +103,9 @@ public class ManagementCredentials {
                 GroupEntity group = groups.ofAccount(accountId, ManagementGroup.ID)
                         .orElseThrow(
                                 () -> new IllegalStateException("account " + accountId + " has no management key"));
+                long issuedAt = Math.max(now, revocations.lastRevokedSecond(accountId, "*") + 1);
                 UserSigner.Signed signed =
-                        signer.sign(account, group, pair.publicKey(), name, List.of(), now, expiresAt);
+                        signer.sign(account, group, pair.publicKey(), name, List.of(), issuedAt, expiresAt);
                 audit.append(
                         statement,
                         "management_credential.issued",

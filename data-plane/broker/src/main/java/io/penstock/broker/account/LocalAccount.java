@@ -59,6 +59,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
     private volatile boolean managed;
+    private volatile boolean tenantKeys;
     private volatile TraceSampling traceSampling;
     private volatile SubjectMappings mappings;
 
@@ -343,6 +344,16 @@ public final class LocalAccount implements RoutingAccount {
     @Override
     public void setManaged(boolean changed) {
         managed = changed;
+    }
+
+    @Override
+    public boolean hasTenantKeys() {
+        return tenantKeys;
+    }
+
+    @Override
+    public void setTenantKeys(boolean any) {
+        tenantKeys = any;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
 import io.penstock.broker.auth.login.Rechecks;
+import io.penstock.broker.auth.tenant.TenantClaims;
 import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
@@ -144,19 +145,19 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         AccountClaims claims = account.claims();
         UserClaims user = grant == null ? tokens.cached(identity.jwt()) : grant.user();
         return !claims.maySignUsers(user == null ? identity.issuerKey() : user.issuer())
-                || predatesRevocation(connection, claims)
+                || isSurelyRevoked(connection, claims)
                 || (user != null
                         && claims.isRevoked(user.subject(), user.registered().issuedAt()));
     }
 
-    /** A tenant's clock may be ahead, but a JWT is no younger than the connection that uses it. */
-    private static boolean predatesRevocation(Connection connection, AccountClaims account) {
+    /** Whether a tenant-signed user is revoked whatever its {@code iat}, which is known only for cached JWTs. */
+    private static boolean isSurelyRevoked(Connection connection, AccountClaims account) {
         Identity identity = connection.identity();
         String key = identity.grant() == null
                 ? identity.user()
                 : identity.grant().user().subject();
-        return identity.tenantSigned()
-                && account.isRevoked(key, connection.started().getEpochSecond());
+        long latestIat = connection.started().plus(TenantClaims.MAX_CLOCK_LEAD).getEpochSecond();
+        return identity.tenantSigned() && (account.revocations().containsKey(key) || account.isRevoked(key, latestIat));
     }
 
     private LoadedAccount accountOf(Connection connection) {
@@ -203,9 +204,6 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
 
     private AuthResult.Accepted admit(Connection connection, Identity identity, LoadedAccount account, Instant now)
             throws RefusedException, InvalidTokenException, ClaimsException {
-        if (predatesRevocation(connection, account.claims())) {
-            throw new RefusedException.Revoked("the user connected before the revocation");
-        }
         if (identity.grant() != null) {
             return callout.admit(identity.grant(), account, identity.user(), connection.info(), now);
         }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Decides what a user JWT is worth in its account, check by check in the fixed order. Pure. */
+/** Decides what a user JWT is worth in its account, check by check in the fixed order. */
 final class UserVerifier {
     /** The end of the year 9999, in unix seconds; timers cannot count to every later time. */
     private static final long LATEST_EXPIRY = 253_402_300_799L;
@@ -92,9 +92,8 @@ final class UserVerifier {
                 || (tenantSigned && issuer.revocations().containsKey(claims.subject()))) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
         }
-        if (tenantSigned && request != null && TenantClaims.mayPredateRevocation(claims, issuer, now)) {
-            throw new RefusedException.Revoked("user " + claims.subject()
-                    + " has an iat in the future, and all users have just been revoked; check the signer's clock");
+        if (tenantSigned) {
+            account.latestTenantIat().accumulateAndGet(claims.registered().issuedAt(), Math::max);
         }
         String here = region.get();
         if (here != null

@@ -196,6 +196,7 @@ public final class MqttConnection extends UserConnection {
             return;
         }
         try {
+            ClientIds.requireUnreserved(this, connect.terms().clientId());
             Will will = connect.will() == null ? null : authorize(connect.will());
             willSubject = will == null ? null : will.message().subject();
             expirySeconds = capped(connect.expirySeconds());

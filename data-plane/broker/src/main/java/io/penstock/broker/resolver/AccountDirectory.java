@@ -13,6 +13,7 @@ import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.Registered;
+import io.penstock.claims.TenantKeys;
 import io.penstock.protocol.SubjectMappings;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -335,10 +337,12 @@ public final class AccountDirectory {
         boolean first = !loaded.containsKey(key);
 
         Account account = registry.getOrCreate(key);
-        LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
+        AtomicLong latestTenantIat = first ? new AtomicLong() : loaded.get(key).latestTenantIat();
+        LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant(), latestTenantIat);
         // Before anything can be bound to the account by the new claims, its limits must stand.
         account.setPublicName(claims.registered().name());
         account.setManaged(!account.isSystem() && ClaimsToAccount.isManaged(claims));
+        account.setTenantKeys(claims.tags().stream().anyMatch(tag -> tag.startsWith(TenantKeys.TAG_PREFIX)));
         // First, so that clients hear the reason and not that a limit of zero connections is reached.
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));

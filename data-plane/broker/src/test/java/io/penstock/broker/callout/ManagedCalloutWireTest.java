@@ -12,6 +12,7 @@ import io.penstock.claims.AccountClaimsBuilder;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.JetStreamClaimLimits;
+import io.penstock.claims.Permissions;
 import io.penstock.testkit.FreePorts;
 import io.penstock.testkit.ServerProcess;
 import io.penstock.testkit.mqtt.Connect;
@@ -216,6 +217,32 @@ class ManagedCalloutWireTest {
             assertThat(admitNameless(second, phone)).isZero();
             assertThat(first.publish(Publish.of("still/here", "", 1))).isLessThan(0x80);
             assertThat(admitNameless(third, phone.persistent())).isEqualTo(0x87);
+        }
+    }
+
+    @Test
+    void onlyACredentialThatMayReadEverythingDrainsAnOwnerlessSession() throws Exception {
+        Connect session = Connect.of(MqttWireClient.V5, "~~meter").persistent();
+        try (MqttWireClient first = MqttWireClient.open(mqttPort, MqttWireClient.V5)) {
+            assertThat(first.handshake(session.login("any", targetUser())).reason())
+                    .isZero();
+            first.subscribe("meter/in", 1);
+        }
+        Permissions narrow =
+                new Permissions(Permissions.Rules.NONE, new Permissions.Rules(List.of("meter.>"), List.of()), null);
+        String device = user(tenant.sentinelUser, tenant.target, null, TestingTenant.BEARER.withPermissions(narrow));
+        String owner = user(tenant.sentinelUser, tenant.target, null, TestingTenant.BEARER);
+        try (MqttWireClient sender = MqttWireClient.open(mqttPort, MqttWireClient.V5);
+                MqttWireClient refused = MqttWireClient.open(mqttPort, MqttWireClient.V5);
+                MqttWireClient drain = MqttWireClient.open(mqttPort, MqttWireClient.V5)) {
+            assertThat(sender.handshake(Connect.of(MqttWireClient.V5, "").login("any", device))
+                            .reason())
+                    .isZero();
+            assertThat(sender.publish(Publish.of("meter/in", "kept", 1))).isZero();
+
+            assertThat(refused.handshake(session.login("any", device)).reason()).isEqualTo(0x85);
+            assertThat(drain.handshake(session.login("any", owner)).reason()).isZero();
+            assertThat(drain.receive().payload()).isEqualTo("kept");
         }
     }
 

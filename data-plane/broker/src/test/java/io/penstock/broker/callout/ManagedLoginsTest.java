@@ -9,12 +9,14 @@ import static io.penstock.broker.testing.TestingOperator.now;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static io.penstock.broker.testing.TestingOperator.user;
 import static io.penstock.broker.testing.TestingSide.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.Management;
 import io.penstock.broker.callout.TestingService.Request;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
@@ -30,7 +32,12 @@ import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -208,15 +215,49 @@ class ManagedLoginsTest {
     }
 
     @Test
-    void revokingAllUsersEndsAJwtThatIsDatedAhead() throws Exception {
-        String ahead = JwtEncoder.encode(eve(tenant.target.publicKey(), BEARER), tenant.targetKey, now() + 60);
+    void aRevocationAtTheReportedIatEndsAJwtThatIsDatedAheadAndNoLaterOne() throws Exception {
+        long second = now() + 50;
+        UserClaims eve = eve(tenant.target.publicKey(), BEARER);
+        String ahead = JwtEncoder.encode(eve, tenant.targetKey, second);
         TestingWire client = kept(dial(node.port(), ahead, tenant.sentinelUser));
         client.flush();
 
-        push(tenant.targetClaims().revocations(Map.of("*", now())));
+        push(tenant.targetClaims().revocations(Map.of("*", second)));
 
+        assertThat(kept(OPERATOR.dialSystem(node.port()))
+                        .request("$SYS.REQ.ACCOUNT." + tenant.target.publicKey() + ".INFO", "")
+                        .payload())
+                .contains("\"latest_tenant_iat\":" + second);
         assertThat(client.next()).contains("Revoked");
-        assertCause(ahead, "all users have just been revoked");
+        assertThat(kept(dial(node.port(), ahead, tenant.sentinelUser)).next()).isEqualTo(VIOLATION);
+        TestingWire later =
+                kept(dial(node.port(), JwtEncoder.encode(eve, tenant.targetKey, second + 1), tenant.sentinelUser));
+        later.flush();
+        push(tenant.targetClaims().revocations(Map.of("*", second)));
+        later.flush();
+    }
+
+    @Test
+    void aServiceThatDoesNotAnswerInTimeLeavesClientsRetrying() throws Exception {
+        BrokerOptions patient = node.broker().options();
+        // The connection keeps the long timeout for its CONNECT.
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            client.setSoTimeout(60_000);
+            BufferedReader lines = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+            assertThat(lines.readLine()).startsWith("INFO");
+            node.broker()
+                    .reload(patient.toBuilder()
+                            .authTimeout(Duration.ofSeconds(1))
+                            .build());
+
+            client.getOutputStream().write(("CONNECT {" + tenant.connectFields(TOKEN) + "}\r\n").getBytes(UTF_8));
+
+            assertThat(lines.lines().filter(line -> line.startsWith("-ERR")).findFirst())
+                    .contains(TestingService.UNAVAILABLE);
+        } finally {
+            node.broker().reload(patient);
+        }
+        assertThat(refusals(tenant.target)).contains("not received in time");
     }
 
     @Test

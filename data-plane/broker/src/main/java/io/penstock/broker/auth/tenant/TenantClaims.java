@@ -41,13 +41,6 @@ public final class TenantClaims {
         return Optional.ofNullable(sizeFault(user)).or(() -> Optional.ofNullable(identityFault(user, account, now)));
     }
 
-    /** Whether a JWT is dated ahead, and so may have been signed before the account revoked all users. */
-    public static boolean mayPredateRevocation(UserClaims user, AccountClaims account, Instant now) {
-        long issuedAt = user.registered().issuedAt();
-        return issuedAt > now.getEpochSecond()
-                && account.isRevoked(user.subject(), issuedAt - MAX_CLOCK_LEAD.toSeconds());
-    }
-
     private static String sizeFault(UserClaims user) {
         Registered registered = user.registered();
         UserLimits limits = user.limits();
