@@ -64,19 +64,23 @@ final class PresetSubjects {
                 API + "STREAM.NAMES",
                 API + "STREAM.INFO." + stream,
                 API + "CONSUMER.INFO." + both,
-                API + "CONSUMER.MSG.NEXT." + both,
                 "$JS.FC." + both + ".*",
                 "$JS.FC.*.*." + both + ".*");
     }
 
     private static List<String> consumer(String stream, String consumer) {
         String both = stream + "." + consumer;
-        return with(receive(stream, consumer), "$JS.ACK." + both + ".*.*.*.*.*", "$JS.ACK.*.*." + both + ".*.*.*.*.>");
+        return with(
+                receive(stream, consumer),
+                API + "CONSUMER.MSG.NEXT." + both,
+                "$JS.ACK." + both + ".*.*.*.*.*",
+                "$JS.ACK.*.*." + both + ".*.*.*.*.>");
     }
 
     /**
-     * Clients give ordered consumers random names, so these subjects must allow any name. Some clients pull from them, and none
-     * acknowledges. Listing is left out, because it would reveal the names of other users' consumers.
+     * Clients give ordered consumers random names, so these subjects must allow any name. The broker keeps a reader from
+     * others' consumers. Bucket APIs neither pull nor acknowledge.
+     * Listing is left out, because it would reveal the names of other users' consumers.
      */
     private static List<String> orderedConsumers(String stream) {
         return with(

@@ -97,7 +97,7 @@ class PresetTest {
     }
 
     @Test
-    void aReaderCannotChangeItsBucketOrAcknowledgeOrListConsumers() {
+    void aReaderCannotChangeItsBucketOrPullOrAcknowledgeOrListConsumers() {
         ScopeTemplate reader = template(
                 new Preset(Kind.READ_KV, null, null, null, "b"), new Preset(Kind.READ_OBJECTS, null, null, null, "b"));
         for (String stream : List.of("KV_b", "OBJ_b")) {
@@ -112,15 +112,12 @@ class PresetTest {
                                 "CONSUMER.NAMES.@",
                                 "CONSUMER.LIST.@",
                                 "CONSUMER.DURABLE.CREATE.@.c",
+                                "CONSUMER.MSG.NEXT.@.c",
                                 "CONSUMER.PAUSE.@.c",
                                 "CONSUMER.RESET.@.c",
                                 "CONSUMER.DELETE.OTHER.c"))
                         .noneMatch(request -> mayPublish(reader, api + request.replace("@", stream)));
-                assertThat(List.of(
-                                "CONSUMER.CREATE.@",
-                                "CONSUMER.CREATE.@.c.f",
-                                "CONSUMER.MSG.NEXT.@.c",
-                                "CONSUMER.DELETE.@.c"))
+                assertThat(List.of("CONSUMER.CREATE.@", "CONSUMER.CREATE.@.c.f", "CONSUMER.DELETE.@.c"))
                         .allMatch(request -> mayPublish(reader, api + request.replace("@", stream)));
             }
         }

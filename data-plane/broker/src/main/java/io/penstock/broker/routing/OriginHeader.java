@@ -20,9 +20,10 @@ import java.util.List;
  */
 final class OriginHeader {
     private static final String NAME = "Nats-Request-Info";
-    /** The requests that can make the server store or deliver messages for their sender, and so need the sender's rights. */
+    /** The requests whose outcome depends on their sender's rights. */
     private static final List<String> NEED_RIGHTS = List.of(
             ".API.CONSUMER.CREATE.",
+            ".API.CONSUMER.DELETE.",
             ".API.CONSUMER.DURABLE.",
             ".API.CONSUMER.REDRIVE.",
             ".API.STREAM.RESTORE.",

@@ -197,6 +197,9 @@ public final class ConsumerChanges {
                     "this consumer is a copy for failover: change it on the mirror's origin");
         }
         ConsumerConfig stored = existing == null ? null : existing.config();
+        if (stored != null) {
+            BucketReaders.checkExisting(call, stream.name(), name, stored);
+        }
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(merged), parent, request.pedantic());
         ConsumerConfig checked = rules.check(merged);
@@ -207,6 +210,7 @@ public final class ConsumerChanges {
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
+        BucketReaders.checkWanted(call, stream.name(), id, config);
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {
@@ -460,6 +464,7 @@ public final class ConsumerChanges {
         Calls.expectEmpty(call);
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
+        BucketReaders.checkExisting(call, streamName, name, config);
         byte[] body = new ByteWriter(32).text(name).toBytes();
         DeferredCleanup.propose(
                 stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {

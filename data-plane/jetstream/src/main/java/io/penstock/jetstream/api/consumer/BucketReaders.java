@@ -1,0 +1,75 @@
+package io.penstock.jetstream.api.consumer;
+
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.PublishRights;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+
+/**
+ * Limits a bucket's readers in a managed account to watchers. Clients name a watcher at random, so a reader's permissions must
+ * allow creating and deleting consumers of any name.
+ */
+final class BucketReaders {
+    private BucketReaders() {}
+
+    /** Checks the configuration that a request asks for. A reader's edge site may mirror the bucket. */
+    static void checkWanted(ApiCall call, String stream, String name, ConsumerConfig config) {
+        if (!isWatcher(config) && onlyReads(call, stream, name)) {
+            throw refusal();
+        }
+    }
+
+    /** Checks the consumer that a request would change or delete. */
+    static void checkExisting(ApiCall call, String stream, String name, ConsumerConfig config) {
+        if (!onlyReads(call, stream, name)) {
+            return;
+        }
+        boolean receives = config.deliverSubject().isEmpty()
+                ? call.origin().rights().allows("$JS.API.CONSUMER.MSG.NEXT." + tokens(call, stream, name))
+                : call.origin().subscribeRights().allows(Subjects.fromUtf8(config.deliverSubject()));
+        if (!receives || !isWatcher(config) || !ConsumerRules.counts(config)) {
+            throw refusal();
+        }
+    }
+
+    private static boolean isWatcher(ConsumerConfig config) {
+        return config.durableName().isEmpty() && config.ackPolicy() == AckPolicy.NONE;
+    }
+
+    private static boolean onlyReads(ApiCall call, String stream, String name) {
+        MessageOrigin origin = call.origin();
+        String asked = call.askedName(stream);
+        if (!(asked.startsWith("KV_") || asked.startsWith("OBJ_"))
+                || !call.account().context().isManaged()
+                || origin == null
+                || origin.management()
+                || !origin.account().equals(call.account().name())) {
+            return false;
+        }
+        PublishRights rights = origin.rights();
+        String both = tokens(call, stream, name);
+        // The requests of mirrors and sources come without rights, as do deletes through a node of 0.4.0.
+        return !rights.equals(PublishRights.NONE)
+                && !rights.allows("$JS.ACK." + both + ".1.1.1.1.1")
+                && !rights.allows("$JS.API.CONSUMER.DURABLE.CREATE." + both)
+                && !rights.allows("$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(asked));
+    }
+
+    private static String tokens(ApiCall call, String stream, String name) {
+        return Subjects.fromUtf8(call.askedName(stream) + "." + name);
+    }
+
+    private static JsException refusal() {
+        return new JsException(
+                new ApiError(
+                        403,
+                        JsError.BAD_REQUEST.code(),
+                        "a bucket's reader may manage only its own watchers; this consumer needs the permission to acknowledge for it"));
+    }
+}
