@@ -486,7 +486,12 @@ public final class JetStream implements AutoCloseable {
 
         @Override
         public void publishRestricted(String account, String subject, String reply) {
-            dropped.answer(account, subject, reply);
+            dropped.restricted(account, subject, reply);
+        }
+
+        @Override
+        public void publishTooLarge(String account, String subject, String reply, int limit) {
+            dropped.tooLarge(account, subject, reply, limit);
         }
 
         @Override

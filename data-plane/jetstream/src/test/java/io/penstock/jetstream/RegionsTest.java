@@ -76,7 +76,7 @@ class RegionsTest {
         west.stream("S", "");
         regions.limit(TestingNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.STOP_PUBLISH, "other")));
         List<Message> replies = east.subscribe("_INBOX.dropped");
-        new DroppedPublishes(eastRegion.hosts).answer("A", "S", "_INBOX.dropped");
+        new DroppedPublishes(eastRegion.hosts).restricted("A", "S", "_INBOX.dropped");
         regions.run(SECOND);
         assertThat(error(TestingNode.json(replies.getFirst()))).isEqualTo(10002);
     }

@@ -111,9 +111,9 @@ class RestrictedAccountTest {
         DroppedPublishes restrictions = new DroppedPublishes(node.hosts);
         Inbox inbox = node.inbox();
 
-        restrictions.answer("A", "some.service", inbox.subject);
-        restrictions.answer("B", "S", inbox.subject);
-        restrictions.answer("A", "S", inbox.subject);
+        restrictions.restricted("A", "some.service", inbox.subject);
+        restrictions.restricted("B", "S", inbox.subject);
+        restrictions.restricted("A", "S", inbox.subject);
         node.loop.runAll();
 
         assertThat(inbox.messages).hasSize(1);

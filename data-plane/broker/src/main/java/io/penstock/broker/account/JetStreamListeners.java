@@ -42,6 +42,12 @@ public final class JetStreamListeners {
         }
     }
 
+    public void publishTooLarge(Account account, String subject, String reply, int limit) {
+        for (AccountListener listener : listeners) {
+            listener.publishTooLarge(account.name(), subject, reply, limit);
+        }
+    }
+
     void requestUndelivered(Account account, String subject, String reply) {
         for (AccountListener listener : listeners) {
             listener.requestUndelivered(account.name(), subject, reply);

@@ -202,7 +202,9 @@ public final class ClientSession implements ProtocolSink {
 
     void limitsChanged(boolean announce) {
         parser.setMaxControlLine(context.options().maxControlLine());
-        parser.setMaxPayload(login.maxPayload());
+        // Some libraries know only the limit of the first INFO. NatsPublisher refuses what lies between the two.
+        boolean tenant = login.account().isManaged() && !connection.identity().management();
+        parser.setMaxPayload(tenant ? context.options().maxPayload() : login.maxPayload());
         if (announce) {
             updateInfo(false);
         }

@@ -41,6 +41,10 @@ final class NatsPublisher implements Consumer<byte[]> {
         try {
             message.setSubject(input, parsed.subjectOffset(), parsed.subjectLength(), parsed.subjectHash());
             message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
+            if (size > connection.login.maxPayload()) {
+                refuseSize(message, size);
+                return;
+            }
             int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
             message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
             MqttMarks.clearAll(message.content().headers());
@@ -53,6 +57,21 @@ final class NatsPublisher implements Consumer<byte[]> {
             }
         } finally {
             publisher.end(message);
+        }
+    }
+
+    /** The reply of a permitted publish to a stream gets an error too, so that its publisher does not time out. */
+    private void refuseSize(Envelope message, int size) {
+        int limit = connection.login.maxPayload();
+        connection.refuse(ErrorText.tooLarge(message.subject(), size, limit));
+        if (!message.replySlice().isEmpty()
+                && publisher.account().jetStream() != null
+                && !message.subjectSlice().startsWith(API)
+                && publisher.admit(message) == Publisher.Verdict.ROUTE) {
+            connection
+                    .context
+                    .jetStream()
+                    .publishTooLarge(publisher.account(), message.subject(), message.reply(), limit);
         }
     }
 

@@ -19,6 +19,9 @@ public interface AccountListener {
     /** A restriction dropped a publish whose sender may be waiting for a stream's answer; on the client's event loop. */
     default void publishRestricted(String account, String subject, String reply) {}
 
+    /** A publish with a reply subject was dropped for exceeding a payload limit; on the client's event loop. */
+    default void publishTooLarge(String account, String subject, String reply, int limit) {}
+
     /** A request from another node found no subscriber here, and none is known elsewhere; on the route's event loop. */
     default void requestUndelivered(String account, String subject, String reply) {}
 

@@ -120,6 +120,7 @@ final class RecentEvents implements BrokerEvents {
     @Override
     public void refused(Account account, Connection connection, String error) {
         if (error.regionMatches(true, 0, "maximum", 0, "maximum".length())
+                || error.contains(ErrorText.PAYLOAD)
                 || error.startsWith(ClosedReason.MQTT_LIMIT_EXCEEDED.text())) {
             add(account, connection, Kind.LIMIT, error);
         } else if (error.startsWith(ErrorText.MESSAGE_REFUSED)) {

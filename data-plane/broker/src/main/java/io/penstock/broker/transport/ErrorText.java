@@ -54,6 +54,11 @@ public final class ErrorText {
         return "Permissions Violation for Publish to " + quote(subject);
     }
 
+    /** Worded as a permissions violation, which client libraries report and survive. */
+    public static String tooLarge(String subject, int bytes, int limit) {
+        return publishDenied(subject) + ": " + PAYLOAD + ": " + bytes + " bytes, and the limit is " + limit;
+    }
+
     public static String messageRefused(String action, String subject, String cause) {
         return MESSAGE_REFUSED + " for " + action + " to " + quote(subject) + ": " + cause;
     }

@@ -48,6 +48,24 @@ public final class LimitErrors {
         return isPooled(limits) ? FULL : JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
     }
 
+    public static ApiError payload(int limit) {
+        return explain(
+                JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM,
+                "the payload limit is " + limit + " bytes; use an object bucket" + RAISE);
+    }
+
+    /** Adds the account's minimum to a placement error, if that may be what asks for so many nodes. */
+    public static ApiError placement(JetStreamLimits limits, StreamConfig stream, ApiError error) {
+        return stream.numReplicas() > 1 && stream.numReplicas() == limits.minReplicas()
+                ? new ApiError(error.code(), error.errCode(), error.description() + minimum(limits))
+                : error;
+    }
+
+    private static String minimum(JetStreamLimits limits) {
+        return ". Streams of this account get at least " + limits.minReplicas() + " replicas unless their metadata has "
+                + MetadataFlag.SINGLE_REPLICA.key() + "=true";
+    }
+
     public static ApiError streams(JetStreamLimits limits, long limit) {
         return count(JsError.MAXIMUM_STREAMS_LIMIT, limits, limit, "delete a stream or bucket");
     }
@@ -79,8 +97,7 @@ public final class LimitErrors {
                 + " is left; " + (stream.reservedBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream"
                 + RAISE;
         if (perReplica && stream.numReplicas() == limits.minReplicas()) {
-            text += ". Streams of this account get at least " + limits.minReplicas()
-                    + " replicas unless their metadata has " + MetadataFlag.SINGLE_REPLICA.key() + "=true";
+            text += minimum(limits);
         }
         return explain(error, text);
     }

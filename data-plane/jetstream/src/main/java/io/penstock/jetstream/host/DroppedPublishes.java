@@ -1,6 +1,8 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.PubAcks;
@@ -8,6 +10,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** Answers publishes that the broker dropped, if a stream would have answered them. Any thread. */
 public final class DroppedPublishes {
@@ -40,7 +43,16 @@ public final class DroppedPublishes {
     }
 
     /** Answers a publish of a restricted account. */
-    public void answer(String accountName, String subject, String reply) {
+    public void restricted(String account, String subject, String reply) {
+        answer(account, subject, reply, now -> now.blocksGrowth() ? Restrictions.error(now) : null);
+    }
+
+    /** Answers a publish above the payload limit of its account or user. */
+    public void tooLarge(String account, String subject, String reply, int limit) {
+        answer(account, subject, reply, _ -> LimitErrors.payload(limit));
+    }
+
+    private void answer(String accountName, String subject, String reply, Function<Restriction, ApiError> refusal) {
         if (waitingAnswers.incrementAndGet() > MAX_WAITING_ANSWERS) {
             waitingAnswers.decrementAndGet();
             return;
@@ -49,10 +61,10 @@ public final class DroppedPublishes {
             waitingAnswers.decrementAndGet();
             HostedAccount account = hosts.control().enabled(accountName);
             StreamConfig stream = account == null ? null : streamFor(account, Subjects.toUtf8(subject));
-            if (stream != null
-                    && !stream.noAck()
-                    && account.context().restriction().blocksGrowth()) {
-                ApiError error = Restrictions.error(account.context().restriction());
+            ApiError error = stream == null || stream.noAck()
+                    ? null
+                    : refusal.apply(account.context().restriction());
+            if (error != null) {
                 account.send(reply, null, Headers.NONE, new PubAcks(stream.name(), "").refused(error));
             }
         });

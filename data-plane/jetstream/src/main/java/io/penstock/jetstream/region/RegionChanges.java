@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates and updates streams so that connected regions never make a conflict. Owned by the control loop.
@@ -126,7 +127,8 @@ final class RegionChanges {
         String placed = RegionChecks.placedIn(config);
         if (!placed.isEmpty()) {
             if (!placed.equals(region) && !others.names().contains(placed)) {
-                throw RegionChecks.noPeers("");
+                throw RegionChecks.unknownRegion(
+                        pending.account(), placed, Stream.concat(Stream.of(region), others.names().stream()));
             }
             RegionChecks.checkOpen(pending.account(), placed);
             return placed;

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.catalog;
 
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.host.HostedAccount;
@@ -11,6 +12,9 @@ import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Holds a stream's configuration against the account's other regions. Each check throws a {@link JsException} to refuse. */
 public final class RegionChecks {
@@ -89,6 +93,33 @@ public final class RegionChecks {
     public static JsException noPromotion() {
         return JsError.STREAM_INVALID_CONFIG.raise(
                 "promotion is for mirrors of another region: update the stream without its mirror");
+    }
+
+    /** Refuses a placement in an unknown cluster, and tells a tenant of the service which ones it can use. */
+    public static JsException unknownRegion(HostedAccount account, String placed, Stream<String> regions) {
+        String open =
+                regions.filter(account.limits().regions()::allows).sorted().collect(Collectors.joining(", "));
+        return noPeers(
+                account.limits().managed()
+                        ? ", \"" + placed + "\" is no region of this account: remove placement.cluster"
+                                + (open.isEmpty() ? "" : ", or choose from " + open)
+                        : "");
+    }
+
+    /** Runs a search for nodes, and adds to its refusal what the account's settings have to do with it. */
+    public static <T> T placing(HostedAccount account, StreamConfig config, Supplier<T> search) {
+        try {
+            return search.get();
+        } catch (JsException e) {
+            if (e.error().errCode() != JsError.CLUSTER_NO_PEERS.code() || account.limits() == null) {
+                throw e;
+            }
+            String placed = placedIn(config);
+            String own = account.host().options().clusterName();
+            throw account.limits().managed() && !placed.isEmpty() && !placed.equals(own)
+                    ? unknownRegion(account, placed, Stream.of(own))
+                    : new JsException(LimitErrors.placement(account.limits(), config, e.error()));
+        }
     }
 
     /** nats-server's error for a placement that no server fits. */

@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.api.catalog.ConsumerLimitChanges;
+import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.api.catalog.StreamChange;
 import io.penstock.jetstream.api.request.DeletionProtection;
@@ -85,10 +86,13 @@ public final class ClusterChanges {
                 if (!admits(change, config, null)) {
                     return;
                 }
-                GroupPlacer.Found found = placer.find(
-                        account.context().isMetering()
-                                ? config.toBuilder().maxBytes(-1).build()
-                                : config);
+                GroupPlacer.Found found = RegionChecks.placing(
+                        account,
+                        config,
+                        () -> placer.find(
+                                account.context().isMetering()
+                                        ? config.toBuilder().maxBytes(-1).build()
+                                        : config));
                 set(change, null, config, 0, found);
             } else if (!config.equals(before)) {
                 throw JsError.STREAM_NAME_EXIST.raise();
@@ -167,8 +171,9 @@ public final class ClusterChanges {
                 } else if (!existing.target().isEmpty() && config.equals(before)) {
                     showUnchanged(change, name);
                 } else {
-                    List<MetaRecord> records =
-                            placer.target(existing, config, bytes).records(existing, config, request(call, false));
+                    List<MetaRecord> records = RegionChecks.placing(
+                                    call.account(), config, () -> placer.target(existing, config, bytes))
+                            .records(existing, config, request(call, false));
                     // When a move has begun or ended meanwhile, the update is worked out anew.
                     change.withRoom(
                             before,

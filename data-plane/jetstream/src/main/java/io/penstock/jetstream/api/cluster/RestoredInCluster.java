@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
+import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreEnd;
@@ -80,7 +81,7 @@ final class RestoredInCluster implements RestoreTarget {
         }
         MetadataChecks.check(machine, account, config, null);
         Resources.checkRestore(account.context(), config, bytes);
-        placed = placing.find(config, solo(), localBytes(bytes));
+        placed = RegionChecks.placing(account, config, () -> placing.find(config, solo(), localBytes(bytes)));
     }
 
     private String solo() {
