@@ -123,7 +123,18 @@ public final class Views {
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */
     public static StreamInfo replica(GroupContext group, StreamMachine machine) {
-        return stream(group, machine, true, true, null, null);
+        StreamInfo info = stream(group, machine, true, true, null, null);
+        // Only the leader knows the state of a mirror or source.
+        return new StreamInfo(
+                info.config(),
+                info.created(),
+                info.state(),
+                info.domain(),
+                info.cluster(),
+                null,
+                List.of(),
+                List.of(),
+                info.ts());
     }
 
     private static ClusterInfo cluster(GroupContext group, boolean aloneToo) {
