@@ -80,7 +80,7 @@ func jetStreamLimits() []kind.Attr {
 		sizeOf("storage", "storage_bytes", "Disk of streams"),
 		number("streams", "Number of streams"),
 		number("consumers", "Number of consumers"),
-		number("max_ack_pending", "Largest `max_ack_pending` of a consumer"),
+		number("max_ack_pending", "Unacknowledged messages at which a consumer with a larger `max_ack_pending` waits"),
 		sizeOf("memory_max_stream", "memory_max_stream_bytes", "Largest stream in memory"),
 		sizeOf("storage_max_stream", "storage_max_stream_bytes", "Largest stream on disk"),
 		boolean("max_bytes_required", "Whether streams have to set `max_bytes`"),

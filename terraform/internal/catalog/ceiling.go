@@ -61,15 +61,11 @@ func underCeiling(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 	return overCeiling(step, account, group)
 }
 
-// raises tells whether something that has a ceiling is set and is not as it was.
+// raises tells whether max_bytes is set and is not as it was.
 func raises(step *engine.PlanStep) bool {
-	for _, name := range []string{"max_bytes", "max_ack_pending"} {
-		a, ok := kind.Find(step.Kind.Attrs, name)
-		if ok && known(step.Config, name) && (step.State == nil || !kind.Same(a, step.State[name], step.Plan[name])) {
-			return true
-		}
-	}
-	return false
+	const name = "max_bytes"
+	a, ok := kind.Find(step.Kind.Attrs, name)
+	return ok && known(step.Config, name) && (step.State == nil || !kind.Same(a, step.State[name], step.Plan[name]))
 }
 
 func limitsOf(ctx context.Context, env *engine.Env, account string) (api.Object, error) {
@@ -94,16 +90,11 @@ func overCeiling(step *engine.PlanStep, account string, group api.Object) error 
 	if step.Plan["storage"] == "memory" {
 		place = "memory"
 	}
-	if bytes, err := quantity.ParseSize(fmt.Sprint(step.Plan["max_bytes"])); err == nil && step.Kind.Name != "consumer" && !mayArchive(step) {
+	if bytes, err := quantity.ParseSize(fmt.Sprint(step.Plan["max_bytes"])); err == nil && !mayArchive(step) {
 		for field, what := range map[string]string{place + "_bytes": "all its streams together", place + "_max_stream_bytes": "one stream"} {
 			if most, ok := ceilingOf(group, field); ok && bytes > most {
 				return fmt.Errorf("max_bytes is %v, and account %s allows %d bytes of %s for %s. Lower it, or raise the account's limits", step.Plan["max_bytes"], account, most, place, what)
 			}
-		}
-	}
-	if pending, ok := step.Plan["max_ack_pending"].(int64); ok {
-		if most, has := ceilingOf(group, "max_ack_pending"); has && pending > most {
-			return fmt.Errorf("max_ack_pending is %d, and account %s allows at most %d. Lower it, or raise the account's limits", pending, account, most)
 		}
 	}
 	return nil

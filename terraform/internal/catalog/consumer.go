@@ -107,7 +107,7 @@ func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 		step.Warnings = append(step.Warnings, "The consumer is deleted and made anew under its name, since on_immutable_change is \"reset\". "+startsAt(step.Kind, step.State, step.Plan))
 	}
 	planManaged(step)
-	return underCeiling(ctx, env, step)
+	return nil
 }
 
 // keepThreshold keeps inactive_threshold on a consumer that is not durable. Without it the broker would use its default of five

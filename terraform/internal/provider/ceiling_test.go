@@ -35,7 +35,7 @@ func TestAboveTheAccountsLimitsIsAPlanError(t *testing.T) {
 		{Config: f.with("%s", limited("1GiB", ""))},
 		{Config: f.with("%s", limited("1GiB", object("1500MiB"))), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)max_bytes is 1500MiB.*for\s+all\s+its\s+streams`)},
 		{Config: f.with("%s", limited("5GiB", bucket)), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)max_bytes is 3GiB.*for\s+one\s+stream`)},
-		{Config: f.with("%s", limited("1GiB", consumer)), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)max_ack_pending is 101.*at\s+most\s+100`)},
+		{Config: f.with("%s", limited("1GiB", consumer)), PlanOnly: true, ExpectNonEmptyPlan: true},
 		// The limit is raised by the same plan.
 		{Config: f.with("%s", limited("4GiB", object("1500MiB"))), ConfigPlanChecks: resource.ConfigPlanChecks{
 			PostApplyPostRefresh: []plancheck.PlanCheck{plancheck.ExpectEmptyPlan()},

@@ -26,7 +26,9 @@ function describe(reason: string, consumer: Consumer): Pick<Stall, 'title' | 'ad
       };
     case 'ack_window_full':
       return {
-        title: `It may hold ${count(consumer.max_ack_pending ?? 0)} unacknowledged messages, and it has ${out}.`,
+        title: atAckLimit(consumer)
+          ? `It may hold ${count(consumer.max_ack_pending ?? 0)} unacknowledged messages, and it has ${out}.`
+          : `It has ${out} unacknowledged messages, and its own limit or the account’s allows no more.`,
         advice: `Nothing new is delivered until one is acknowledged. If the oldest pending ones fail again and again, look at them${consumer.dead_letter_subject ? '' : ' and turn on dead letters'}. If the workers are only slow, raise the limit.`,
       };
     case 'nobody_pulling':

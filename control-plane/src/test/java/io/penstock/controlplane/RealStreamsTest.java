@@ -302,7 +302,7 @@ class RealStreamsTest extends ApiTest {
                 streams + "/S",
                 List.of(Map.of("max_bytes", tooMuch), Map.of("retention", "limits"), Map.of("subjects", List.of("T"))),
                 consumers + "/c",
-                List.of(Map.of("filter_subject", "s.d"), Map.of("max_ack_pending", 1_000_000)));
+                List.of(Map.of("filter_subject", "s.d"), Map.of("filter_subject", "s.*")));
         updates.forEach((path, bodies) ->
                 bodies.forEach(body -> assertSameRefusal(patch(path + "?dry_run=true", body), patch(path, body))));
 

@@ -87,6 +87,16 @@ public record JetStreamLimits(
                 1);
     }
 
+    /** Whether the service sets these limits. Their counts then bind what is used, whatever a client declares. */
+    public boolean bindsUse() {
+        return managed || pooled;
+    }
+
+    /** Whether a stream may get more replicas than nats-server would give it. */
+    public boolean raisesReplicas() {
+        return minReplicas > 1 || defaultReplicas > 1;
+    }
+
     /** These limits with the settings that the control plane gives an account. */
     public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
         return with(newMinReplicas, newManaged, pooled, restriction, regions, archiveBytes);

@@ -85,6 +85,7 @@ public final class AccountQuotas {
                         context.loop(),
                         context.random(),
                         () -> key.limit(limits.get()),
+                        key.resource() == QuotaKey.Resource.CONSUMERS,
                         (reclaim, result) -> counter.count(key, reclaim, result)));
     }
 

@@ -11,6 +11,9 @@ import io.penstock.protocol.jetstream.StreamConfig;
 
 /** What accounts and the server use and may use. */
 public final class Resources {
+    /** Tiers are looked up for each message, so their names are constants. */
+    private static final String[] TIERS = {"R0", "R1", "R2", "R3", "R4", "R5"};
+
     /**
      * What an account uses, in bytes.
      *
@@ -54,7 +57,7 @@ public final class Resources {
         if (all == null || all.tiers().isEmpty()) {
             return all;
         }
-        return all.tiers().get("R" + replicas);
+        return all.tiers().get(replicas >= 0 && replicas < TIERS.length ? TIERS[replicas] : "R" + replicas);
     }
 
     /**

@@ -129,6 +129,7 @@ public final class ClusterCensus implements Census {
             Quota quota = host.account(request.account()).quotas().of(key);
             if (request.reclaim()) {
                 quota.reclaim();
+                host.account(request.account()).streams().reclaim(key);
             }
             held.accumulateAndGet(quota.held(), QuotaKey::plus);
             unused.accumulateAndGet(quota.unused(), QuotaKey::plus);

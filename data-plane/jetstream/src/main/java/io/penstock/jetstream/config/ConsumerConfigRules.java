@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -32,13 +33,20 @@ public final class ConsumerConfigRules {
     private static final Pattern GROUP_NAME = Pattern.compile("[a-zA-Z0-9/_=-]{1,16}");
 
     private final JetStreamOptions options;
+    private final JetStreamLimits account;
     private final JetStreamLimits limits;
     private final StreamConfig stream;
     private final boolean pedantic;
 
+    /** @param limits the consumer's tier of the account's limits */
     public ConsumerConfigRules(
-            JetStreamOptions options, JetStreamLimits limits, StreamConfig stream, boolean pedantic) {
+            JetStreamOptions options,
+            JetStreamLimits account,
+            JetStreamLimits limits,
+            StreamConfig stream,
+            boolean pedantic) {
         this.options = options;
+        this.account = account;
         this.limits = limits;
         this.stream = stream;
         this.pedantic = pedantic;
@@ -181,7 +189,9 @@ public final class ConsumerConfigRules {
         if (c.numReplicas() < 0) {
             throw JsError.REPLICAS_COUNT_CANNOT_BE_NEGATIVE.raise();
         }
+        // A client cannot know that its stream was raised. The consumer's state is on all of the stream's replicas.
         if (stream.retention() != RetentionPolicy.LIMITS
+                && !account.raisesReplicas()
                 && c.numReplicas() != 0
                 && c.numReplicas() != stream.numReplicas()) {
             throw JsError.CONSUMER_REPLICAS_SHOULD_MATCH_STREAM.raise();
@@ -276,7 +286,8 @@ public final class ConsumerConfigRules {
 
     private void ackPending(ConsumerConfig c) {
         atMost(c.maxAckPending(), options.maxAckPending());
-        if (limits != null) {
+        // A connector computes its room from the configuration, so that must show the real window.
+        if (limits != null && (!account.bindsUse() || ConnectorSubjects.isConsumer(c.durableName()))) {
             atMost(c.maxAckPending(), limits.maxAckPending());
         }
         if (stream.consumerLimits() != null) {

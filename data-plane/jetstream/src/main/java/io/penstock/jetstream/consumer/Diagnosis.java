@@ -48,10 +48,12 @@ record Diagnosis(
             return new Stall("paused", "paused until " + GoTime.format(config.pauseUntil()));
         }
         if (delivery.windowFull() && live.pending().queued() == 0) {
+            int window = context.ackWindow(config);
             return new Stall(
                     "ack_window_full",
-                    count(live.ackPending(), "message") + " not acknowledged, and max_ack_pending is "
-                            + config.maxAckPending());
+                    count(live.ackPending(), "message") + " not acknowledged, and "
+                            + (window < config.maxAckPending() ? "the account's " : "") + "max_ack_pending is "
+                            + window);
         }
         if (deliverable > 0 && unattended()) {
             String who = config.deliverSubject().isEmpty()

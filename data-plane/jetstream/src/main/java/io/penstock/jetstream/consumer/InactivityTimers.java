@@ -6,10 +6,17 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.Set;
 
 /** Deletes the consumers of one stream that nobody used for their inactive threshold. Owned by the loop. */
 final class InactivityTimers {
@@ -18,6 +25,13 @@ final class InactivityTimers {
 
     private static final long WORK_CHECK_NANOS = 1_000_000_000L;
     private static final int BYTES = 160;
+
+    /** How long a reader must be unused before it gives way. A client may subscribe after it has created a consumer. */
+    private static final long PUSH_GRACE_NANOS = 1_000_000_000L;
+
+    private static final long PULL_GRACE_NANOS = 5_000_000_000L;
+    private static final int CHECKED_PER_EVICTION = 2_048;
+    private static final int DELETED_PER_EVICTION = 64;
 
     private final class Countdown implements Registrations.Registration, Runnable {
         private final String name;
@@ -52,6 +66,12 @@ final class InactivityTimers {
     private final ActiveConsumers active;
     private final Registrations<Countdown> countdowns;
 
+    /** The consumers that may be evicted, in the order in which they are checked. */
+    private final SequencedSet<String> readers = new LinkedHashSet<>();
+
+    /** Evicted consumers whose deletion is not applied yet. */
+    private final Set<String> evicted = new HashSet<>();
+
     InactivityTimers(ConsumerContext context, ActiveConsumers active) {
         this.context = context;
         this.active = active;
@@ -60,7 +80,7 @@ final class InactivityTimers {
 
     /** Begins to count anew. No timer runs while the account is suspended. */
     void restart(ConsumerState consumer) {
-        countdowns.remove(consumer.name());
+        remove(consumer.name());
         long threshold = consumer.config().inactiveThreshold();
         // A connector's consumer may inherit its stream's threshold, but must outlast any pause.
         if (threshold > 0
@@ -69,7 +89,59 @@ final class InactivityTimers {
             Countdown countdown = new Countdown(consumer.name());
             schedule(countdown, threshold);
             countdowns.add(countdown);
+            if (isOrderedReader(consumer.config())) {
+                readers.add(consumer.name());
+            }
         }
+    }
+
+    /** Libraries create these for watches, key lists and ordered reads, and create them again when they are gone. */
+    private static boolean isOrderedReader(ConsumerConfig config) {
+        return config.durableName().isEmpty()
+                && config.ackPolicy() == AckPolicy.NONE
+                && config.numReplicas() == 1
+                && ConsumerRules.counts(config);
+    }
+
+    /** Deletes some unused ordered readers before their time; returns whether any is being deleted. */
+    boolean evict() {
+        // Under another retention, messages would go with their consumer.
+        if (context.machine().config().retention() != RetentionPolicy.LIMITS
+                || context.held().getAsBoolean()) {
+            return false;
+        }
+        int checks = Math.min(readers.size(), CHECKED_PER_EVICTION);
+        for (int i = 0; i < checks && evicted.size() < DELETED_PER_EVICTION; i++) {
+            Countdown countdown = countdowns.get(readers.removeFirst());
+            if (isAbandoned(countdown)) {
+                evicted.add(countdown.name);
+                delete(countdown);
+            } else {
+                readers.add(countdown.name);
+            }
+        }
+        return !evicted.isEmpty();
+    }
+
+    private boolean isAbandoned(Countdown countdown) {
+        long now = context.loop().steady();
+        long unused = now - usedUntil(countdown, now);
+        return unused >= PULL_GRACE_NANOS
+                || (unused >= PUSH_GRACE_NANOS
+                        && !context.machine()
+                                .consumer(countdown.name)
+                                .config()
+                                .deliverSubject()
+                                .isEmpty());
+    }
+
+    private long usedUntil(Countdown countdown, long now) {
+        ConsumerLeader leader = active.get(countdown.name);
+        return leader == null ? countdown.lastUsed : Math.max(countdown.lastUsed, leader.usedUntil(now));
+    }
+
+    int evicted() {
+        return evicted.size();
     }
 
     /** A request or an acknowledgement came. */
@@ -93,10 +165,14 @@ final class InactivityTimers {
 
     void remove(String name) {
         countdowns.remove(name);
+        readers.remove(name);
+        evicted.remove(name);
     }
 
     void clear() {
         countdowns.clear();
+        readers.clear();
+        evicted.clear();
     }
 
     private void schedule(Countdown countdown, long nanos) {
@@ -110,7 +186,7 @@ final class InactivityTimers {
         long now = context.loop().steady();
         ConsumerConfig config = context.machine().consumer(countdown.name).config();
         ConsumerLeader leader = active.get(countdown.name);
-        long used = leader == null ? countdown.lastUsed : Math.max(countdown.lastUsed, leader.usedUntil(now));
+        long used = usedUntil(countdown, now);
         long left = config.inactiveThreshold() - (now - used);
         countdown.waitsForAcks =
                 left <= 0 && leader != null && config.deliverSubject().isEmpty();

@@ -155,6 +155,16 @@ public final class LedConsumers implements StreamEvents {
         });
     }
 
+    /** Makes room by deleting abandoned ordered consumers; returns whether any is being deleted. */
+    public boolean evict() {
+        return inactivity.evict();
+    }
+
+    /** How many evicted consumers the stream still shows. */
+    public int evicted() {
+        return inactivity.evicted();
+    }
+
     /** Puts all progress into the log now. */
     public void logProgress() {
         active.forEach(ConsumerLeader::logProgress);

@@ -265,6 +265,9 @@ public final class GroupHosts {
     }
 
     void count(String account, LoopContext asker, QuotaKey key, boolean reclaim, Consumer<Count> result) {
+        if (reclaim) {
+            byIndex(asker.index()).account(account).streams().reclaim(key);
+        }
         census.count(account, asker, key, reclaim, result);
     }
 }

@@ -78,6 +78,7 @@ public final class LoopCensus implements Census {
         Quota quota = account.quotas().of(key);
         if (reclaim) {
             quota.reclaim();
+            account.streams().reclaim(key);
         }
         return new Share(quota.held(), quota.unused(), account.streams().amounts(key));
     }

@@ -46,6 +46,7 @@ public final class Quota {
     private final GroupLoop loop;
     private final Random random;
     private final LongSupplier limit;
+    private final boolean evicts;
     private final Counter counter;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
 
@@ -59,8 +60,12 @@ public final class Quota {
 
     private int attempts;
 
-    /** @param limit gives -1 for none */
-    public Quota(GroupLoop loop, Random random, LongSupplier limit, Counter counter) {
+    /**
+     * @param limit gives -1 for none
+     * @param evicts whether reclaiming can also lower what is used, so that it is worth a count before a refusal
+     */
+    public Quota(GroupLoop loop, Random random, LongSupplier limit, boolean evicts, Counter counter) {
+        this.evicts = evicts;
         this.loop = loop;
         this.random = random;
         this.limit = limit;
@@ -148,7 +153,7 @@ public final class Quota {
                 attempts = 0;
             } else if (left <= 0) {
                 break;
-            } else if (amount <= free && attempts < MAX_ATTEMPTS) {
+            } else if ((amount <= free && attempts < MAX_ATTEMPTS) || (evicts && attempts == 0)) {
                 contended = true;
                 break;
             }
@@ -159,7 +164,9 @@ public final class Quota {
         spare = most < 0 ? 0 : granted;
         lastRoom = free;
         attempts = contended ? attempts + 1 : 0;
-        if (contended) {
+        if (evicts && attempts == 1 && !refused) {
+            ask();
+        } else if (contended) {
             loop.schedule(1 + random.nextLong(BACKOFF_NANOS << Math.min(attempts, MAX_DOUBLINGS)), this::ask);
         } else if (refused) {
             loop.schedule(PAUSE_NANOS, this::ask);

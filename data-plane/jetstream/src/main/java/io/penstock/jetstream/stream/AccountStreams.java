@@ -121,7 +121,8 @@ public final class AccountStreams {
         });
     }
 
-    private void configureHeld() {
+    /** Decides again which replicas take direct gets. */
+    public void configureHeld() {
         held.values().forEach(replicas -> replicas.forEach(StreamReplica::configure));
     }
 
@@ -160,6 +161,19 @@ public final class AccountStreams {
         return stream != null ? stream.machine() : replica == null ? null : replica.machine();
     }
 
+    /** The account is short of room under a pooled limit, so one stream gives up abandoned consumers. */
+    public void reclaim(QuotaKey key) {
+        if (key.resource() != QuotaKey.Resource.CONSUMERS) {
+            return;
+        }
+        for (StreamLeader stream : led.values()) {
+            if (key.weigh(stream.machine().config(), 1) > 0
+                    && stream.ledConsumers().evict()) {
+                return;
+            }
+        }
+    }
+
     /** What the streams here that are led or may be read count for towards a pooled limit. */
     public List<StreamAmount> amounts(QuotaKey key) {
         List<StreamAmount> amounts = new ArrayList<>();
@@ -182,6 +196,7 @@ public final class AccountStreams {
     private static StreamAmount amount(QuotaKey key, StreamMachine machine, StreamLeader leader) {
         long amount = key.resource() == QuotaKey.Resource.CONSUMERS
                 ? machine.consumerTable().pooled()
+                        - (leader == null ? 0 : leader.ledConsumers().evicted())
                 : machine.store().localBytes()
                         + (leader == null ? 0 : leader.quota().arrivingBytes());
         return new StreamAmount(machine.config(), machine.generation(), amount, leader != null);

@@ -130,17 +130,6 @@ final class AccountRoom {
             shortages.add("%s: its max_bytes is %s, and the account allows %s for a stream."
                     .formatted(move.name(), Amounts.bytes(maxBytes), Amounts.bytes(largest)));
         }
-        long consumers = limits.path("max_consumers").asLong();
-        if (consumers > 0 && config.path("max_consumers").asLong() > consumers) {
-            shortages.add("%s: its max_consumers is above the account's %d.".formatted(move.name(), consumers));
-        }
-        long pending = limits.path("max_ack_pending").asLong();
-        for (JsonNode consumer : move.consumers()) {
-            if (pending > 0 && consumer.at("/config/max_ack_pending").asLong() > pending) {
-                shortages.add("%s > %s: its max_ack_pending is above the account's %d."
-                        .formatted(move.name(), consumer.path("name").asText(), pending));
-            }
-        }
     }
 
     private void checkSum(String tier, Need need) {

@@ -216,7 +216,7 @@ public final class StreamAdmission {
         if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
             throw new JsException(LimitErrors.streams(account.limits(), limits.streams()));
         }
-        if (config.maxConsumers() > 0 && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
+        if (!account.limits().bindsUse() && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
             throw new JsException(LimitErrors.consumers(account.limits(), limits.consumers()));
         }
         boolean memory = config.storage() == StorageType.MEMORY;

@@ -201,7 +201,8 @@ public final class ConsumerChanges {
             BucketReaders.checkExisting(call, stream.name(), name, stored);
         }
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
-        ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(merged), parent, request.pedantic());
+        ConsumerConfigRules rules =
+                new ConsumerConfigRules(options, account.limits(), tiers.limits(merged), parent, request.pedantic());
         ConsumerConfig checked = rules.check(merged);
         ConsumerConfig config = account.context().isManaged()
                 ? DeliverRights.apply(call.origin(), account.name(), call.askedName(stream.name()), stored, checked)
@@ -262,6 +263,29 @@ public final class ConsumerChanges {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
+        if (fillsAccountLimit(stream, id, limit) && stream.ledConsumers().evict()) {
+            Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action, limit));
+            stream.group()
+                    .afterPending(account.name(), () -> stream.group().loop().execute(again));
+        } else {
+            admit(call, stream, id, config, action, limit);
+        }
+    }
+
+    /** Whether this stream alone has as many consumers as the service allows. Its own maximum evicts nothing. */
+    private static boolean fillsAccountLimit(StreamLeader stream, String id, int limit) {
+        StreamMachine machine = stream.machine();
+        return stream.account().limits().bindsUse()
+                && limit > 0
+                && limit != machine.config().maxConsumers()
+                && machine.consumer(id) == null
+                && machine.consumerTable().counted(machine.config(), _ -> true) >= limit;
+    }
+
+    private void admit(
+            ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action, int limit) {
+        HostedAccount account = call.account();
+        StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         boolean exists = precheck(stream, id, config, action, limit);
         ByteWriter record =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));

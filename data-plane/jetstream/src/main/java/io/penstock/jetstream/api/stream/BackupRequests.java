@@ -145,7 +145,7 @@ public final class BackupRequests {
         HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
-        ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
+        ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
         AtomicInteger uncounted = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {

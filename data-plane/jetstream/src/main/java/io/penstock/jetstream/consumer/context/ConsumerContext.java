@@ -1,7 +1,9 @@
 package io.penstock.jetstream.consumer.context;
 
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
@@ -53,6 +55,14 @@ public record ConsumerContext(
         return origin != null && Failover.formerNames(machine.config()).contains(origin.streamName())
                 ? origin.streamName()
                 : streamName();
+    }
+
+    /** The consumer's {@code max_ack_pending}, or the account's if that is lower. Zero or less sets no bound. */
+    public int ackWindow(ConsumerConfig config) {
+        JetStreamLimits tier = Resources.limits(account, machine.config().numReplicas());
+        boolean bound =
+                tier != null && tier.maxAckPending() > 0 && account.limits().bindsUse();
+        return bound ? (int) Math.min(config.maxAckPending(), tier.maxAckPending()) : config.maxAckPending();
     }
 
     /** Charges the account for heap that only the leader holds; a negative amount gives it back. */

@@ -240,7 +240,8 @@ public final class Delivery {
 
     /** Whether as many messages are unacknowledged as the configuration allows. */
     public boolean windowFull() {
-        return config().maxAckPending() > 0 && live().ackPending() >= config().maxAckPending();
+        int window = context.ackWindow(config());
+        return window > 0 && live().ackPending() >= window;
     }
 
     /** Whether new messages wait for acknowledgements. */

@@ -162,7 +162,7 @@ final class PushDelivery {
         onTheirWay += size;
         if (requestSubject.isEmpty()
                 && (onTheirWay > window / 2
-                        || awaitsAcks(progress.live().config().maxAckPending()))) {
+                        || awaitsAcks(context.ackWindow(progress.live().config())))) {
             requestAnswer();
         }
     }
