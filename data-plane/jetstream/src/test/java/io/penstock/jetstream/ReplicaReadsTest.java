@@ -59,6 +59,71 @@ class ReplicaReadsTest {
         assertThat(get(node)).isEqualTo(newest());
     }
 
+    private void requireReplicas(int minimum) {
+        nodes.nodes.forEach((name, node) ->
+                node.hosts.enable("A", nodes.router.client(name), TestingNode.UNLIMITED.withPolicy(minimum, true)));
+        nodes.cluster.run(SECOND);
+    }
+
+    @Test
+    void underAMinimumOfReplicasALaggingFollowersClientsReadTheNewest() {
+        requireReplicas(3);
+        String slow = nodes.follower();
+        nodes.cluster.deafen(slow, GROUP);
+        write(5);
+        assertThat(get(slow)).isEqualTo(newest());
+        assertThat(takesGets(slow)).isFalse();
+
+        requireReplicas(1);
+        assertThat(takesGets(slow)).isTrue();
+    }
+
+    @Test
+    void underAMinimumOfReplicasADeposedLeaderShowsNoOldValue() {
+        requireReplicas(3);
+        String alone = nodes.awaitLeader().name;
+        String other = nodes.follower();
+        nodes.isolate(alone);
+        write(1);
+
+        assertThat(get(alone)).doesNotStartWith("v");
+        assertThat(get(other)).isEqualTo(newest());
+        nodes.heal();
+        nodes.settle();
+        assertThat(get(alone)).isEqualTo(newest());
+    }
+
+    @Test
+    void underAMinimumOfReplicasEveryGetDuringAMoveShowsTheNewest() {
+        requireReplicas(3);
+        String old = nodes.awaitLeader().name;
+        String next = nodes.follower();
+        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.OTHER, next), 20 * SECOND);
+        nodes.lateness.put(old, SECOND / 2);
+        nodes.move("S", TestingNodes.OTHER);
+
+        long end = nodes.cluster.now() + 4 * SECOND;
+        while (nodes.cluster.now() < end) {
+            write(1);
+            nodes.nodes.keySet().forEach(node -> assertThat(get(node)).isEqualTo(newest()));
+        }
+        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+    }
+
+    @Test
+    void aStreamsMetadataOverridesTheAccountsChoiceOfReaders() {
+        for (boolean leader : new boolean[] {true, false}) {
+            requireReplicas(leader ? 1 : 3);
+            nodes.create(
+                    "T" + leader, "\"allow_direct\":true,\"metadata\":{\"penstock.leader_reads\":\"" + leader + "\"}");
+            nodes.cluster.run(SECOND);
+
+            assertThat(nodes.nodes.keySet())
+                    .filteredOn(node -> nodes.router.subscribes(node, "$JS.API.DIRECT.GET.T" + leader))
+                    .hasSize(leader ? 1 : 3);
+        }
+    }
+
     @Test
     void everyReplicaAnswers() {
         for (String node : nodes.nodes.keySet()) {

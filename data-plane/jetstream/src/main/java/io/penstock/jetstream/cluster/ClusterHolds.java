@@ -6,6 +6,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.ClientHolds;
 import io.penstock.jetstream.host.GroupHosts;
@@ -123,12 +124,17 @@ public final class ClusterHolds implements ClientHolds {
 
     /** On event loops. */
     private boolean isFor(String group, String account, String subject) {
-        String name = streamOf(account, withoutDomain(subject));
+        String local = withoutDomain(subject);
+        String name = streamOf(account, local);
         StreamAssignment stream = name == null
                 ? null
                 : machine.state().stream(
                         account, hosts.accounts().formerNames(account).resolve(name));
-        return stream != null && stream.group().equals(group);
+        return stream != null
+                && stream.group().equals(group)
+                && (!local.startsWith(API + "DIRECT.")
+                        || ReplicaCount.readsAtLeader(
+                                hosts.accounts().get(account).access().limits(), stream.config()));
     }
 
     private String withoutDomain(String subject) {
@@ -139,10 +145,10 @@ public final class ClusterHolds implements ClientHolds {
         return rest.startsWith("$") ? rest : API + rest;
     }
 
-    /** The stream whose leader takes this subject, or null. Any replica answers a direct get. */
+    /** The stream that takes this subject, or null. */
     private String streamOf(String account, String subject) {
         if (subject.startsWith(API)) {
-            return subject.startsWith("DIRECT.", API.length()) ? null : ApiSubjects.leaderOf(subject);
+            return ApiSubjects.leaderOf(subject);
         }
         if (subject.startsWith("$JS.ACK.") || subject.startsWith("$JS.FC.")) {
             return Subjects.toUtf8(subject.split("\\.", 4)[2]);

@@ -10,6 +10,8 @@ import java.util.Map;
 public enum MetadataFlag {
     /** The stream may have fewer replicas than its account's minimum. */
     SINGLE_REPLICA("penstock.single_replica"),
+    /** Only the stream's leader answers direct gets. */
+    LEADER_READS("penstock.leader_reads"),
     /** The mirror copies its origin's consumers, and takes over its name when it is promoted. */
     FAILOVER(Failover.KEY),
     /** Clients cannot delete the stream. */

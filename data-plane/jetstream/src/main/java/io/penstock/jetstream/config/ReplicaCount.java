@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import static io.penstock.jetstream.config.MetadataFlag.LEADER_READS;
 import static io.penstock.jetstream.config.MetadataFlag.SINGLE_REPLICA;
 
 import io.penstock.broker.internal.JetStreamLimits;
@@ -28,6 +29,18 @@ public final class ReplicaCount {
                 : asked.toBuilder().numReplicas(replicas).build();
     }
 
+    /**
+     * Whether only the leader answers direct gets. Under a minimum, any stream may have been declared with one replica,
+     * and its clients then expect the latest value.
+     *
+     * @param limits null while the account is not enabled
+     */
+    public static boolean readsAtLeader(JetStreamLimits limits, StreamConfig stream) {
+        return stream.metadata().containsKey(LEADER_READS.key())
+                ? LEADER_READS.isSet(stream)
+                : limits != null && limits.minReplicas() > 1;
+    }
+
     private static int of(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
         int wanted = asked.numReplicas();
         int minimum = SINGLE_REPLICA.isSet(asked) ? 1 : limits.minReplicas();
@@ -37,7 +50,7 @@ public final class ReplicaCount {
         }
         if (wanted == 0) {
             // Without account settings, no number means one replica, as in nats-server.
-            return limits.defaultReplicas() == 1 && limits.minReplicas() == 1 ? 1 : existing.numReplicas();
+            return limits.raisesReplicas() ? existing.numReplicas() : 1;
         }
         if (wanted >= minimum) {
             return wanted;

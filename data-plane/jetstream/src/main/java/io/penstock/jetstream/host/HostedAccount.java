@@ -42,7 +42,11 @@ public final class HostedAccount {
             streams.pause();
         }
         boolean wasSuspended = context.suspended();
+        JetStreamLimits before = limits();
         context.access(access);
+        if (before != null && limits() != null && before.minReplicas() != limits().minReplicas()) {
+            streams.configureHeld();
+        }
         if (context.suspended() != wasSuspended) {
             streams.suspensionChanged();
         }

@@ -58,10 +58,12 @@ public final class GroupStreams {
                     @Override
                     public void released(StreamLeader gone) {
                         account.letGo(gone);
+                        GroupStreams.this.reconfigured(stream);
                     }
                 });
         led.put(stream.id(), leader);
         account.lead(leader);
+        reconfigured(stream);
     }
 
     /** In a cluster, lets a stream take its share of direct gets, unless it is hidden. */

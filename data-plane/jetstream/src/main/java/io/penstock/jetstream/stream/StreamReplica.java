@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamEvents;
@@ -64,6 +65,7 @@ final class StreamReplica implements StreamEvents {
         boolean wanted = readable()
                 && machine.config().allowDirect()
                 && account.serving()
+                && (isLed() || !ReplicaCount.readsAtLeader(account.context().limits(), machine.config()))
                 && group.assignments().knows(machine);
         Map<String, InternalHandler> patterns = new TreeMap<>();
         if (wanted) {
@@ -72,6 +74,11 @@ final class StreamReplica implements StreamEvents {
                     .forEach(pattern -> patterns.put(pattern, account.requests()::request));
         }
         gets.only(patterns);
+    }
+
+    private boolean isLed() {
+        StreamLeader leader = account.stream(machine.config().name());
+        return leader != null && leader.machine() == machine;
     }
 
     private void show(boolean readable) {

@@ -29,6 +29,7 @@ public final class DirectGet {
     private static final String LINEARIZABLE = "linearizable";
 
     private final JetStreamOptions options;
+    private final LeaderReads leaderReads = new LeaderReads(this::answer);
 
     public DirectGet(JetStreamOptions options) {
         this.options = options;
@@ -45,6 +46,10 @@ public final class DirectGet {
         if (!tokens[3].equals("GET")) {
             return;
         }
+        boolean linearizable = LINEARIZABLE.equals(call.consistency());
+        if (!linearizable && leaderReads.take(call, tokens)) {
+            return;
+        }
         GroupContext group = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
         if (group == null) {
             if (!passedToMirror(call, Subjects.toUtf8(tokens[4]))) {
@@ -52,7 +57,6 @@ public final class DirectGet {
             }
             return;
         }
-        boolean linearizable = LINEARIZABLE.equals(call.consistency());
         if (linearizable && group.log() instanceof RaftGroup raft) {
             var _ = raft.readIndex()
                     .whenComplete(
