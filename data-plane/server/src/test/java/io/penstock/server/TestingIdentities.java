@@ -11,6 +11,7 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
 import io.penstock.claims.Permissions;
+import io.penstock.claims.RateLimits;
 import io.penstock.claims.Registered;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,7 @@ final class TestingIdentities {
         user("a", account);
     }
 
-    private static NKeyPair pair(KeyType type) {
+    static NKeyPair pair(KeyType type) {
         return NKeyPair.generate(type, RANDOM);
     }
 
@@ -85,6 +87,25 @@ final class TestingIdentities {
         user(name, key);
         added.put(key.publicKey(), key);
         return key.publicKey();
+    }
+
+    /** The claims of a new account on the Free plan, except that they allow bearer tokens. */
+    String freeAccountJwt(String key) {
+        JetStreamClaimLimits jetStream =
+                new JetStreamClaimLimits(256L << 20, 10L << 30, 100, 1_000, 20_000, -1, -1, false);
+        List<String> tags = new ArrayList<>(new RateLimits(50_000, 50 << 20, 1_000, 200).toTags());
+        tags.addAll(List.of("penstock.pooled_limits", "penstock.min_replicas:3", "penstock:default-replicas:3"));
+        SigningKey.Scope management = new SigningKey.Scope(Management.ROLE, UserLimits.UNLIMITED, "");
+        return signed(AccountClaims.builder(key, "free")
+                .limits(new AccountLimits(10_000, -1, 1 << 20, 20, 20, true, false, 100, 4, jetStream, Map.of()))
+                .signingKeys(List.of(new SigningKey(pair(KeyType.ACCOUNT).publicKey(), management)))
+                .tags(tags)
+                .build());
+    }
+
+    /** A bearer token for a new user of an account, valid on loopback. */
+    String bearerIn(NKeyPair of) {
+        return bearer(of, pair(KeyType.USER), "127.0.0.0/8");
     }
 
     /** A bearer token of the system account that is valid only from this network. */
