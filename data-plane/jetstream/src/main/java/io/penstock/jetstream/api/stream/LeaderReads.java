@@ -77,6 +77,6 @@ final class LeaderReads {
     }
 
     private static boolean sendOn(ApiCall call) {
-        return call.account().context().send(call.subject(), call.reply(), call.headers(), call.body());
+        return call.account().context().request(call.subject(), call.reply(), call.headers(), call.body());
     }
 }
