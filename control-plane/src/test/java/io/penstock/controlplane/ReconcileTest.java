@@ -256,6 +256,37 @@ class ReconcileTest extends ApiTest {
     }
 
     @Test
+    void aTagThatNamesAnInboxOrBucketMustBeOneToken() {
+        Tenant tenant = Tenant.signedUp(base, "idtags");
+        ApiClient api = tenant.api();
+        String users = tenant.accountPath() + "/users";
+        var presets = List.of(Map.of("kind", "inbox"), Map.of("kind", "write_kv", "bucket", "team-{{tag(team)}}"));
+        var perUser = Map.of("template", Map.of("presets", presets));
+        String ann = "/v1/users/"
+                + api.post(users, Map.of("name", "ann", "tags", List.of("id:ann@example.com")))
+                        .text("id");
+
+        Answer refused = api.patch(groupPath(tenant), perUser, "If-Match", "*");
+        assertThat(refused.status()).isEqualTo(422);
+        assertThat(refused.text("detail")).contains("id:ann@example.com of user ann");
+        api.patch(ann, Map.of("tags", List.of("id:ann", "topics:news.>")), "If-Match", "*");
+        assertThat(api.patch(groupPath(tenant), perUser, "If-Match", "*").status())
+                .isEqualTo(200);
+
+        for (String tag : List.of("id:*", "ID:ann.x", "id:", "team:a.>", "team:a b")) {
+            assertThat(api.post(users, Map.of("name", "bob", "tags", List.of(tag)))
+                            .status())
+                    .isEqualTo(422);
+            assertThat(api.patch(ann, Map.of("tags", List.of(tag)), "If-Match", "*")
+                            .status())
+                    .isEqualTo(422);
+        }
+        assertThat(api.post(users, Map.of("name", "bob", "tags", List.of("id:bob")))
+                        .status())
+                .isEqualTo(201);
+    }
+
+    @Test
     void noUserGetsAConnectorsName() throws SQLException {
         Tenant tenant = Tenant.signedUp(base, "reserved");
         ApiClient api = tenant.api();

@@ -25,6 +25,7 @@ import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
+import io.penstock.controlplane.tenants.group.IdTags;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.controlplane.tenants.group.TemplateCheck;
 import io.penstock.support.problem.ErrorCode;
@@ -247,6 +248,11 @@ public class GroupResource {
         Outcome<CredentialViews.SigningKeyGroup> outcome = Outcome.changed(before, views.group(row));
         if (commands.changes(outcome).isEmpty()) {
             return outcome;
+        }
+        IdTags idTags = IdTags.of(outcome.after().template());
+        if (!idTags.equals(IdTags.of(before.template()))) {
+            users.list("groupId = ?1 and deletedAt is null and tags <> ''", id)
+                    .forEach(user -> idTags.check("template", user.name, UserTags.read(user.tags)));
         }
         row.updatedAt = clock.instant();
         groups.flush();

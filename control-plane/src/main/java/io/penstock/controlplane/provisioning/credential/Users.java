@@ -15,6 +15,7 @@ import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.account.RateLimitsPatch;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
+import io.penstock.controlplane.tenants.group.IdTags;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -93,6 +94,7 @@ public class Users {
         user.disabled = settings.disabled() != null && settings.disabled();
         user.jwtTtl = settings.jwtTtl();
         user.tags = settings.tags() == null ? "" : UserTags.write(settings.tags());
+        checkTags(user, group);
         user.rateLimits = RateLimitsPatch.apply(settings.rateLimits(), RateLimits.NONE);
         user.createdAt = clock.instant();
         user.updatedAt = user.createdAt;
@@ -100,6 +102,12 @@ public class Users {
         users.persistAndFlush(user);
         audit.success(scope, "user.created", "/v1/users/" + user.id, Map.of("name", user.name, "group", group.name));
         return user;
+    }
+
+    private void checkTags(UserEntity user, GroupEntity group) {
+        if (!user.tags.isEmpty()) {
+            IdTags.of(views.group(group).template()).check("tags", user.name, UserTags.read(user.tags));
+        }
     }
 
     /** The broker opens connectors' consumers to a user with a connector's name. */
@@ -136,6 +144,7 @@ public class Users {
             if (!tags.equals(row.tags)) {
                 changed.put("tags", UserTags.read(tags));
                 row.tags = tags;
+                checkTags(row, groups.get(scope, row.groupId));
             }
         }
         RateLimits rates = RateLimitsPatch.apply(patch.rateLimits(), row.rateLimits);
