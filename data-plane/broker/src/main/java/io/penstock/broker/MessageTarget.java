@@ -20,6 +20,11 @@ public interface MessageTarget {
         return false;
     }
 
+    /** Whether it is a stream, a mirror or a source. */
+    default boolean stores() {
+        return isStream();
+    }
+
     /** Whether it records its step in a trace. Only then does it get messages that must not be delivered. */
     default boolean takesTraces() {
         return false;

@@ -413,6 +413,65 @@ class AuthorityWireTest {
     }
 
     @Test
+    void aSourceTakesNothingFromAReadersConsumerOfTheSameName() throws Exception {
+        owner.stream("JOBS", "'subjects':['jobs'],'retention':'workqueue'");
+        owner.require(
+                "CONSUMER.CREATE.JOBS.d",
+                "{'stream_name':'JOBS','config':{'durable_name':'d','deliver_subject':'news','ack_policy':'flow_control'}}");
+        owner.stream(
+                "DONE",
+                "'sources':[{'name':'JOBS','consumer':{'name':'d','deliver_subject':'news'}}],'placement':{'tags':['e0']}");
+        owner.await("CONSUMER.INFO.JOBS.d", "/push_bound", true);
+        Subscription news = owner.nats().subscribe("news");
+        owner.nats().flush(PATIENCE);
+
+        consumer(readers.get(Place.ROUTE), Place.ROUTE, "d", "'deliver_subject':'news',");
+        TestingSites.await(
+                "the reader's delivery",
+                () -> news.nextMessage(PATIENCE).getSubject().equals("in.ROUTE.empty"));
+        owner.publish("jobs", 1, 3);
+
+        assertThat(owner.texts("DONE", 3)).containsExactly("1", "2", "3");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NODE", "ROUTE", "GATEWAY"})
+    void aMirrorPassesFlowControl(Place place) throws Exception {
+        TestingClient client = owners.get(place);
+        client.stream(
+                "BULK" + place,
+                "'subjects':['bulk.%s'],'placement':{'tags':['%s']}".formatted(place, place.streamNode));
+        for (int i = 0; i < 20; i++) {
+            client.nats().request("bulk." + place, new byte[500_000], PATIENCE);
+        }
+        owner.stream("MIRROR" + place, "'mirror':{'name':'BULK" + place + "'},'placement':{'tags':['e0']}");
+        owner.awaitMessages("MIRROR" + place, 20);
+    }
+
+    @Test
+    void anImportersOwnerHasDeliveriesStored() {
+        long stored = lastOrder();
+        String body = TestingClient.consumerRequest(
+                "NODE", "imported", "'deliver_subject':'orders.x','filter_subject':'in.NODE.empty','max_deliver':1");
+        owners.get(Place.IMPORT).request("a.$JS.API.CONSUMER.CREATE.NODE.imported", null, body, PATIENCE);
+        owner.await("STREAM.INFO.ORDERS", "/state/last_seq", stored + 1);
+    }
+
+    @Test
+    void aScheduleNeedsThePermissionsForItsTargetAndSource() throws Exception {
+        Connection user = readers.get(Place.PRESET).nats();
+        Subscription accepted = owner.nats().subscribe("control.schedule");
+        settle(user, owner.nats());
+        for (String subject : List.of("orders.x", "control.x")) {
+            for (String header : List.of("Nats-Schedule-Target", "Nats-Schedule-Source")) {
+                user.publish("control.schedule", new Headers().put(header, subject), bytes(subject));
+            }
+        }
+        settle(user, owner.nats());
+        assertThat(TestingSites.received(accepted)).containsExactly("control.x", "control.x");
+    }
+
+    @Test
     void aSourceNeitherResetsNorAcknowledgesForAWorker() {
         List<String> before = state();
         owner.stream("COPY", "'sources':[{'name':'ORDERS','consumer':{'name':'worker','deliver_subject':'copy'}}]");

@@ -126,6 +126,11 @@ final class AccountClient implements InternalClient {
         public boolean isStream() {
             return handler instanceof StreamHandler;
         }
+
+        @Override
+        public boolean stores() {
+            return isStream() || handler instanceof CopyHandler;
+        }
     }
 
     /** Sets the content of a message from arrays or from buffers. */

@@ -3,6 +3,7 @@ package io.penstock.broker.client;
 import io.penstock.broker.Management;
 import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.account.ScheduleRights;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
@@ -133,6 +134,11 @@ public final class Publisher {
             refuse(message, ErrorText.publishDenied(message.subject()) + ": " + ConnectorSubjects.REASON);
             return Verdict.DENIED;
         }
+        String deniedHeader = ScheduleRights.deniedHeader(message, connection.permissions());
+        if (deniedHeader != null) {
+            refuse(message, ErrorText.publishDenied(message.subject()) + ": no permission for its " + deniedHeader);
+            return Verdict.DENIED;
+        }
         if (!message.replySlice().isEmpty()) {
             Permissions permissions = connection.permissions();
             if (isReservedReply(message)
@@ -226,17 +232,16 @@ public final class Publisher {
     }
 
     /**
-     * Notes whether the user could publish to the reply subject itself. If not, the server answers only where the user may
-     * subscribe. With leaf links that holds for every request, because an answer loses its authority on them.
-     * Mirrors and sources listen below {@code $}, so that right is not enough there.
+     * Notes whether the user could publish to the reply subject itself. If not, a user of a managed account must be allowed to
+     * subscribe to it. Buckets and the server's own inboxes are below {@code $}, so that right is not enough there.
      */
     private boolean admitReply(Envelope message) {
         Slice reply = message.replySlice();
         if (!guarded || reply.startsWith(SHARED_INBOX) || !(account.isManaged() || reply.at(0) == '$')) {
             return true;
         }
-        boolean toService = AuthorityRules.isService(message.subjectSlice());
-        if (!toService && AuthorityRules.isInbox(reply)) {
+        // Services pass their callers' private inboxes on to other services.
+        if (AuthorityRules.isInbox(reply) && !AuthorityRules.isService(message.subjectSlice())) {
             return true;
         }
         lane.spend(checkWork);
@@ -245,7 +250,6 @@ public final class Publisher {
         }
         message.setUntrustedReply(true);
         return !account.isManaged()
-                || !(toService || message.isLeafLinked())
                 || (reply.at(0) != '$'
                         && connection.permissions().subscribeRights().allows(message.reply()));
     }

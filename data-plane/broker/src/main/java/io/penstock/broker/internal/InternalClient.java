@@ -117,6 +117,9 @@ public interface InternalClient {
     /** The handler of a stream. It must call {@link InboundMessage#traceStream}, for it also gets trace-only messages. */
     interface StreamHandler extends InternalHandler {}
 
+    /** The handler of a mirror or source. It gets only what a stream would store. */
+    interface CopyHandler extends InternalHandler {}
+
     /** Is told of interest coming and going. */
     interface InterestWatcher {
         void onInterest(boolean present);

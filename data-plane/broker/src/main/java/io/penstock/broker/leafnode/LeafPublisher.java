@@ -3,6 +3,7 @@ package io.penstock.broker.leafnode;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.account.ScheduleRights;
 import io.penstock.broker.client.PublishGuard;
 import io.penstock.broker.client.SubscriptionMemory;
 import io.penstock.broker.internal.Authority;
@@ -34,6 +35,7 @@ final class LeafPublisher {
     private static final byte[] ACK = bytes("$JS.ACK.");
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM = bytes("$SYS.REQ.");
+    private static final byte[] SERVICE_REPLY = bytes("_R_.");
     private static final byte[] RAFT = bytes("$NRG.");
     private static final byte[] GATEWAY_REPLY = bytes("_GR_.");
 
@@ -120,6 +122,7 @@ final class LeafPublisher {
                     && map(message)
                     && readReply(message)
                     && !isReserved(message)
+                    && maySchedule(message)
                     && !isRestricted(message)) {
                 if (message.headersLength() > 0 && !account.isSystem()) {
                     MqttMarks.clearQueued(message.content().headers());
@@ -263,6 +266,15 @@ final class LeafPublisher {
                 || (AuthorityRules.isAck(message.replySlice()) && AuthorityRules.isService(message.subjectSlice()))
                 || ConnectorSubjects.isReserved(message.subjectSlice())
                 || message.subjectSlice().startsWith(RAFT);
+    }
+
+    /** Readers and copies get stored schedules on inboxes and below {@code $JS}. */
+    private boolean maySchedule(Envelope message) {
+        Slice subject = message.subjectSlice();
+        boolean read = AuthorityRules.isInbox(subject)
+                || (subject.startsWith(JETSTREAM) && !AuthorityRules.isService(subject))
+                || subject.startsWith(SERVICE_REPLY);
+        return read || ScheduleRights.deniedHeader(message, link.permissions()) == null;
     }
 
     /** The link stays and gets no error, since it also carries what the restriction allows. */

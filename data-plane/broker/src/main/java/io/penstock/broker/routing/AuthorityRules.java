@@ -53,7 +53,7 @@ public final class AuthorityRules {
         return switch (message.authority()) {
             case COMMAND, DATA -> true;
             case FOREIGN_ACK -> function.leavesAccount();
-            case REPLY -> !function.isStream() || !sub.original().account().isManaged();
+            case REPLY -> !function.stores() || !sub.original().account().isManaged();
         };
     }
 

@@ -5,6 +5,7 @@ import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
@@ -40,7 +41,7 @@ public final class DeliverRights {
             unstored = stored.metadata().containsKey(UNSTORED_KEY);
         } else {
             check(origin, account, stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
-            unstored = !isNeverStored(config) && !mayWrite(origin, account, stream, subject);
+            unstored = !isNeverStored(config) && !mayWrite(origin, stream, subject);
         }
         Map<String, String> metadata = new HashMap<>(config.metadata());
         metadata.compute(UNSTORED_KEY, (_, _) -> unstored ? "true" : null);
@@ -52,11 +53,11 @@ public final class DeliverRights {
         if (origin == null
                 || !origin.account().equals(account)
                 || subject.startsWith(Authority.SHARED_INBOX_PREFIX)
-                || mayWrite(origin, account, stream, subject)) {
+                || mayWrite(origin, stream, subject)) {
             return;
         }
-        // Mirrors and sources listen below $, so there a client's right to subscribe is not enough.
-        boolean reserved = subject.startsWith("$") && origin.kind().equals(ConnectionKind.CLIENT.text());
+        // Buckets and the server's own inboxes are below $, so there a client's right to subscribe is not enough.
+        boolean reserved = subject.startsWith("$") && isKind(origin, ConnectionKind.CLIENT);
         if (reserved || !origin.subscribeRights().allows(Subjects.fromUtf8(subject))) {
             String needed = reserved ? "publish" : "subscribe or publish";
             throw new JsException(new ApiError(
@@ -64,16 +65,29 @@ public final class DeliverRights {
         }
     }
 
+    /** Watchers deliver to inboxes and need no mark. A mirror or source may listen there too. */
     private static boolean isNeverStored(ConsumerConfig config) {
-        return config.deliverSubject().startsWith(Authority.INBOX_PREFIX) || !ConsumerRules.counts(config);
+        return config.deliverSubject().startsWith(Authority.INBOX_PREFIX)
+                && ConsumerRules.counts(config)
+                && config.ackPolicy() != AckPolicy.FLOW_CONTROL;
     }
 
-    /** A user who may update the stream could also have it republish to the subject. */
-    private static boolean mayWrite(MessageOrigin origin, String account, String stream, String subject) {
-        return origin != null
-                && origin.account().equals(account)
-                && (origin.management()
-                        || origin.rights().allows(Subjects.fromUtf8(subject))
-                        || origin.rights().allows("$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream)));
+    /**
+     * A user who may update the stream could also have it republish to the subject. An importer is judged by its rights in its
+     * own account, since the export grants the request.
+     */
+    private static boolean mayWrite(MessageOrigin origin, String stream, String subject) {
+        if (origin == null || isKind(origin, ConnectionKind.ROUTER) || isKind(origin, ConnectionKind.GATEWAY)) {
+            // The sender is unknown, so only the default subjects of mirrors and sources count.
+            return subject.startsWith("$JS.M.") || subject.startsWith("$JS.S.");
+        }
+        return origin.management()
+                || isKind(origin, ConnectionKind.JETSTREAM)
+                || origin.rights().allows(Subjects.fromUtf8(subject))
+                || origin.rights().allows("$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream));
+    }
+
+    private static boolean isKind(MessageOrigin origin, ConnectionKind kind) {
+        return origin.kind().equals(kind.text());
     }
 }

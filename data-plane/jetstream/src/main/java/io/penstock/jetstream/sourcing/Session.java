@@ -1,7 +1,7 @@
 package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.InternalClient.CopyHandler;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteWriter;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Hears what one consumer on an origin delivers, checks that nothing is missing, and packs the messages into chunks. The
  * sender's thread calls {@link #onMessage}, and the stream's loop everything else. An idle heartbeat does not wake the loop.
  */
-final class Session implements InternalHandler {
+final class Session implements CopyHandler {
     private static final int CHUNK_BYTES = 128 << 10;
     private static final int CHUNK_MESSAGES = 1_000;
     private static final int FIRST_CAPACITY = 512;

@@ -66,11 +66,11 @@ final class Outlet {
     }
 
     /** Sends a message that has only a status and header lines. */
-    void status(String route, String reply, byte[] headers) {
+    void status(Authority authority, String route, String reply, byte[] headers) {
         if (waitingBytes == 0) {
-            account.send(route, reply, headers, Headers.NONE);
+            account.send(authority, route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(Authority.REPLY, route, new Outgoing(route, reply, headers, Headers.NONE), null));
+            queue(new Item(authority, route, new Outgoing(route, reply, headers, Headers.NONE), null));
         }
     }
 

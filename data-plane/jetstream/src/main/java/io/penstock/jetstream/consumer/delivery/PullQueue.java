@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.internal.Authority;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
@@ -287,7 +288,7 @@ final class PullQueue {
     }
 
     private void status(String reply, String status, String lines) {
-        outlet.status(reply, null, Headers.status(status, lines));
+        outlet.status(Authority.REPLY, reply, null, Headers.status(status, lines));
     }
 
     // --- time -----------------------------------------------------------------------------------------------------

@@ -181,7 +181,7 @@ final class PushDelivery {
         }
         requestSubject = ShareSubjects.flowControlPrefix(subject) + subjectNames + "." + token;
         requestCovers = onTheirWay;
-        outlet.status(subject, requestSubject, Headers.status("100 FlowControl Request", ""));
+        outlet.status(authority, subject, requestSubject, Headers.status("100 FlowControl Request", ""));
     }
 
     /** The receiver has dealt with what was sent before the request. Answers false when no such request is open. */
@@ -209,7 +209,7 @@ final class PushDelivery {
             due = now + pause;
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
-                outlet.status(subject, null, Outgoing.idleHeartbeat(progress.live(), stalled));
+                outlet.status(authority, subject, null, Outgoing.idleHeartbeat(progress.live(), stalled));
                 if (requestSubject.isEmpty() && awaitsAcks(1)) {
                     requestAnswer();
                 }
