@@ -221,6 +221,10 @@ func (w *world) create(t, owner *testing.T, s scenario) *direct {
 			_ = deleteOutside(w.client, k.Name, item)
 		}
 	})
+	if k == catalog.SigningKeyGroup {
+		// Terraform's own create waits for the first key too. A state without a key has nothing that a rotation replaces.
+		must(t, w.awaitKey(t, item, ""))
+	}
 	d := importDirectly(t, w.provider, k, w.expand(strings.Join(placeholder.FindAllString(k.Item, -1), "/")))
 	if k == catalog.Credential {
 		d.state["jwt"] = answer.Body["jwt"]
@@ -256,11 +260,16 @@ func (w *world) rotateKey(t *testing.T, action string) error {
 	must(t, err)
 	_, err = w.send(http.MethodPost, action, api.Object{})
 	must(t, err)
+	return w.awaitKey(t, path, api.Text(group, "public_key"))
+}
+
+// awaitKey waits until a group shows another public key than the previous one.
+func (w *world) awaitKey(t *testing.T, path, previous string) error {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for {
 		now, err := w.client.Get(ctx, path, nil)
-		if err != nil || now["public_key"] != group["public_key"] {
+		if err != nil || api.Text(now, "public_key") != previous {
 			return err
 		}
 		time.Sleep(100 * time.Millisecond)
