@@ -3,6 +3,7 @@ package io.penstock.broker;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
@@ -55,6 +56,11 @@ public interface Account {
     boolean isManaged();
 
     void setManaged(boolean managed);
+
+    /** Its stream, in any region, that takes this subject, or null. */
+    default StreamSubjects streamFor(String subject) {
+        return null;
+    }
 
     /** Whether its tenant holds any of its signing keys. */
     boolean hasTenantKeys();

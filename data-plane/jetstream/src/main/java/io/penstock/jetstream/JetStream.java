@@ -5,6 +5,7 @@ import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
@@ -41,6 +42,8 @@ import io.penstock.jetstream.node.Scrubber;
 import io.penstock.jetstream.region.RegionNode;
 import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.jetstream.repair.RepairCounts;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.store.CopyThrottle;
@@ -502,6 +505,19 @@ public final class JetStream implements AutoCloseable {
         @Override
         public byte[] refusal(String subject) {
             return JsApi.notEnabled(subject);
+        }
+
+        @Override
+        public StreamSubjects streamFor(String account, String subject) {
+            StreamConfig stream = hosts.streamFor(account, Subjects.toUtf8(subject));
+            if (stream == null) {
+                return null;
+            }
+            // Sources bring messages of any subject.
+            List<String> subjects = stream.sources().isEmpty() ? stream.subjects() : List.of(">");
+            return new StreamSubjects(
+                    Subjects.fromUtf8(stream.name()),
+                    subjects.stream().map(Subjects::fromUtf8).toList());
         }
 
         @Override

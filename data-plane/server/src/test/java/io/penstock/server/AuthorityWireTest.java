@@ -204,7 +204,8 @@ class AuthorityWireTest {
         List<String> targets = new ArrayList<>(COMMANDS);
         if (!way.isOwners()) {
             targets.addAll(WRITES);
-            if (place == Place.PRESET) {
+            // The edge has no users, so its own clients may write there.
+            if (place != Place.LEAF) {
                 targets.add("edge.x");
             }
         }
@@ -469,6 +470,57 @@ class AuthorityWireTest {
         }
         settle(user, owner.nats());
         assertThat(TestingSites.received(accepted)).containsExactly("control.x", "control.x");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NODE", "GATEWAY", "IMPORT"})
+    void aPublisherRemovesNoMessagesOfOtherSubjects(Place place) throws Exception {
+        String name = "SHARED" + place;
+        String own = "control.shared." + place;
+        String others = "private." + place;
+        owner.stream(
+                name,
+                "'subjects':['%s','%s.*'],'allow_msg_schedules':true,'placement':{'cluster':'%s'}"
+                        .formatted(own, others, place == Place.GATEWAY ? "west" : "east"));
+        Headers later = new Headers()
+                .put("Nats-Schedule", "@at 2099-01-01T00:00:00Z")
+                .put("Nats-Schedule-Target", others + ".due");
+        owner.request(others + ".schedule", later, "", PATIENCE).required("seq");
+        Headers all = new Headers().put("Nats-Rollup", "ALL");
+        Headers cancel = new Headers().put("Nats-Schedule-Next", "purge").put("Nats-Scheduler", others + ".schedule");
+        TestingClient user = readers.get(place);
+        user.nats().publish(place.subject(own), all, null);
+        user.nats().publish(place.subject(own), cancel, null);
+        assertThat(user.request(place.subject(own), new Headers().put("Nats-Rollup", "sub"), "", PATIENCE)
+                        .path("seq")
+                        .asLong())
+                .isEqualTo(2);
+        owner.await("STREAM.INFO." + name, "/state/messages", 2);
+        owners.get(place).request(place.subject(own), all, "", PATIENCE).required("seq");
+        owner.await("STREAM.INFO." + name, "/state/messages", 1);
+    }
+
+    @Test
+    void aPublisherOfAllSubjectsOfAStreamRollsItUp() throws Exception {
+        owner.stream("WHOLE", "'subjects':['control.whole.*'],'allow_rollup_hdrs':true,'placement':{'tags':['e0']}");
+        owner.publish("control.whole.a", 1, 3);
+        readers.get(Place.NODE)
+                .request("control.whole.b", new Headers().put("Nats-Rollup", "all"), "", PATIENCE)
+                .required("seq");
+        owner.await("STREAM.INFO.WHOLE", "/state/messages", 1);
+    }
+
+    @Test
+    void anEdgeSiteReadsThroughCustomPrefixes() throws Exception {
+        Subscription inbox = edge.nats().subscribe("custom.inbox");
+        ask(edge, API + "STREAM.INFO.LEAF", inbox.getSubject(), "");
+        assertThat(inbox.nextMessage(PATIENCE).getData()).asString().contains("in.LEAF.");
+        ask(edge, API + "DIRECT.GET.LEAF.none", inbox.getSubject(), "");
+        assertThat(inbox.nextMessage(PATIENCE).getStatus().getCode()).isEqualTo(404);
+        edge.stream(
+                "CUSTOM",
+                "'mirror':{'name':'LEAF','filter_subject':'in.LEAF.empty','external':{'api':'$JS.hub.API','deliver':'custom'}}");
+        edge.await("STREAM.INFO.CUSTOM", "/state/messages", 1);
     }
 
     @Test

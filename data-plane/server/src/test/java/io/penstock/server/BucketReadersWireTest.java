@@ -29,11 +29,18 @@ class BucketReadersWireTest {
     private static final List<String> STREAMS = List.of("KV_b", "OBJ_b");
     private static final String WATCHER = "'ack_policy':'none','deliver_subject':'_INBOX.w'";
     private static final Map<String, String> OTHERS = Map.of(
-            "worker", "'durable_name':'worker','ack_policy':'explicit'",
-            "durable", "'durable_name':'durable'," + WATCHER,
-            "acked", "'ack_policy':'explicit','deliver_subject':'_INBOX.w'",
-            "pulled", "'ack_policy':'none'",
-            "copy", "'direct':true," + WATCHER);
+            "worker",
+            "'durable_name':'worker','ack_policy':'explicit'",
+            "durable",
+            "'durable_name':'durable'," + WATCHER,
+            "acked",
+            "'ack_policy':'explicit','deliver_subject':'_INBOX.w'",
+            "watcher",
+            WATCHER,
+            "pulled",
+            "'ack_policy':'none'",
+            "copy",
+            "'direct':true," + WATCHER);
 
     private TestingLinkedTenant tenant;
     private TestingClient owner;
@@ -100,6 +107,15 @@ class BucketReadersWireTest {
         assertRefused(put(reader, "KV_b", "bobs", WATCHER));
         assertRefused(delete(reader, "KV_b", "bobs"));
         assertDone(delete(tenant.connect("e1", "a"), "KV_b", "bobs"));
+    }
+
+    @Test
+    void aWatcherInTheSharedInboxBelongsToItsReaderOnEveryNode() throws Exception {
+        assertDone(put(reader("e1"), "KV_b", "shared", WATCHER));
+        TestingClient other = tenant.connect("e0", "a-reader");
+        assertRefused(put(other, "KV_b", "shared", WATCHER));
+        assertRefused(delete(other, "KV_b", "shared"));
+        assertDone(delete(reader("e0"), "KV_b", "shared"));
     }
 
     @Test

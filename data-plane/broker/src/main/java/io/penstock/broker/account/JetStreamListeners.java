@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.StreamSubjects;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,6 +59,11 @@ public final class JetStreamListeners {
     public byte[] refusal(String subject) {
         Iterator<AccountListener> all = listeners.iterator();
         return all.hasNext() ? all.next().refusal(subject) : null;
+    }
+
+    StreamSubjects streamFor(Account account, String subject) {
+        Iterator<AccountListener> all = listeners.iterator();
+        return all.hasNext() ? all.next().streamFor(account.name(), subject) : null;
     }
 
     /** As {@link AccountListener#hasPromotedStream}. */

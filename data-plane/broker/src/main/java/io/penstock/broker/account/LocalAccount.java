@@ -11,6 +11,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
@@ -334,6 +335,11 @@ public final class LocalAccount implements RoutingAccount {
     @Override
     public SubjectMappings mappings() {
         return mappings;
+    }
+
+    @Override
+    public StreamSubjects streamFor(String subject) {
+        return context.jetStream().streamFor(this, subject);
     }
 
     @Override

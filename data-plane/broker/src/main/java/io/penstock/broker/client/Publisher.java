@@ -3,7 +3,6 @@ package io.penstock.broker.client;
 import io.penstock.broker.Management;
 import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.account.ScheduleRights;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
@@ -134,7 +133,7 @@ public final class Publisher {
             refuse(message, ErrorText.publishDenied(message.subject()) + ": " + ConnectorSubjects.REASON);
             return Verdict.DENIED;
         }
-        String deniedHeader = ScheduleRights.deniedHeader(message, connection.permissions());
+        String deniedHeader = AuthorityRules.deniedHeader(message, connection.permissions());
         if (deniedHeader != null) {
             refuse(message, ErrorText.publishDenied(message.subject()) + ": no permission for its " + deniedHeader);
             return Verdict.DENIED;

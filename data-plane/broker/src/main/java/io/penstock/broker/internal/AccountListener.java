@@ -34,6 +34,11 @@ public interface AccountListener {
         return null;
     }
 
+    /** The account's stream, in any region, that takes this subject, or null. */
+    default StreamSubjects streamFor(String account, String subject) {
+        return null;
+    }
+
     /** Whether {@link #equivalentSubjects} can find any. Allocates nothing. */
     default boolean hasPromotedStream(String account) {
         return false;

@@ -234,8 +234,10 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         if (MqttCopies.staysHere(message, terms)) {
             return false;
         }
+        byte[] changed = UnstoredAnswers.headers(
+                message, subject, terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
-                || isTooLarge(message)) {
+                || isTooLarge(message, changed == null ? message.headersLength() : changed.length)) {
             message.withhold();
             return false;
         }
@@ -243,7 +245,6 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             return false;
         }
         Outbox outbox = from.outbox(this);
-        byte[] changed = terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message);
         if (changed == null) {
             LeafEncoder.write(outbox, message, subject, place, headers);
         } else {
@@ -257,11 +258,11 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     }
 
     /** The other side would close the link. A nats-server that dials does not tell its limit, so ours is assumed. */
-    private boolean isTooLarge(Envelope message) {
+    private boolean isTooLarge(Envelope message, int headerBytes) {
         int most = terms.peerMaxPayload() > 0
                 ? terms.peerMaxPayload()
                 : context.options().maxPayload();
-        if (message.content().length() - Math.min(message.headersLength(), terms.peerExtraHeaders()) <= most) {
+        if (message.payloadLength() + Math.max(0, headerBytes - terms.peerExtraHeaders()) <= most) {
             return false;
         }
         if (!reportedLarge) {

@@ -3,7 +3,6 @@ package io.penstock.broker.leafnode;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.account.ScheduleRights;
 import io.penstock.broker.client.PublishGuard;
 import io.penstock.broker.client.SubscriptionMemory;
 import io.penstock.broker.internal.Authority;
@@ -35,7 +34,7 @@ final class LeafPublisher {
     private static final byte[] ACK = bytes("$JS.ACK.");
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM = bytes("$SYS.REQ.");
-    private static final byte[] SERVICE_REPLY = bytes("_R_.");
+    private static final byte[] SHARED_INBOX = bytes(Authority.SHARED_INBOX_PREFIX);
     private static final byte[] RAFT = bytes("$NRG.");
     private static final byte[] GATEWAY_REPLY = bytes("_GR_.");
 
@@ -64,6 +63,9 @@ final class LeafPublisher {
 
     /** Whether the log has been told of a delivery with a forbidden stored subject. */
     private boolean droppedDelivery;
+
+    /** Whether the log has been told of a message with a forbidden header. */
+    private boolean droppedForHeader;
 
     private long messages;
     private long bytes;
@@ -122,8 +124,9 @@ final class LeafPublisher {
                     && map(message)
                     && readReply(message)
                     && !isReserved(message)
-                    && maySchedule(message)
+                    && mayUseHeaders(message)
                     && !isRestricted(message)) {
+                confineReply(message);
                 if (message.headersLength() > 0 && !account.isSystem()) {
                     MqttMarks.clearQueued(message.content().headers());
                     ForeignHeaders.confine(message.content(), account.name());
@@ -268,13 +271,33 @@ final class LeafPublisher {
                 || message.subjectSlice().startsWith(RAFT);
     }
 
-    /** Readers and copies get stored schedules on inboxes and below {@code $JS}. */
-    private boolean maySchedule(Envelope message) {
-        Slice subject = message.subjectSlice();
-        boolean read = AuthorityRules.isInbox(subject)
-                || (subject.startsWith(JETSTREAM) && !AuthorityRules.isService(subject))
-                || subject.startsWith(SERVICE_REPLY);
-        return read || ScheduleRights.deniedHeader(message, link.permissions()) == null;
+    private boolean mayUseHeaders(Envelope message) {
+        String denied = AuthorityRules.deniedHeader(message, link.permissions());
+        if (denied != null && !droppedForHeader) {
+            droppedForHeader = true;
+            LOG.warn(
+                    "{} - Dropping messages whose {} header the leaf node has no permission for, first on \"{}\"",
+                    link.label(),
+                    denied,
+                    message.route());
+        }
+        return denied == null;
+    }
+
+    /** Removes a reply subject that the link may neither publish nor subscribe to, as only others would get the answer. */
+    private void confineReply(Envelope message) {
+        Slice reply = message.replySlice();
+        if (reply.isEmpty() || !account.isManaged() || reply.startsWith(SHARED_INBOX)) {
+            return;
+        }
+        boolean checked = AuthorityRules.isInbox(reply)
+                ? AuthorityRules.isService(message.subjectSlice())
+                : message.hasUntrustedReply() && !AuthorityRules.isAnswer(reply);
+        if (checked
+                && !guard.allows(reply)
+                && !link.permissions().subscribeRights().allows(message.reply())) {
+            message.setReply(null);
+        }
     }
 
     /** The link stays and gets no error, since it also carries what the restriction allows. */

@@ -1,13 +1,17 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.StreamSubjects;
+import io.penstock.broker.permission.HeaderRights;
+import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Decides where a message may go by its {@link Authority}. Allocates nothing.
+ * Decides where a message may go by its {@link Authority}. Allocates only for schedules and rollups.
  *
  * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
  * new service must listen on one of the subjects listed here.
@@ -31,12 +35,22 @@ public final class AuthorityRules {
 
     private static final byte[][] INBOXES = prefixes(Authority.INBOX_PREFIX);
 
+    /** Where nodes expect each other's answers. */
+    private static final byte[][] NODE_INBOXES = prefixes("$SYS.MANAGE.ANSWER.", "$SYS.SERVER.*.CLAIMS.ANSWER");
+
+    /** Where clients and servers expect answers by default. */
+    private static final byte[][] ANSWERS = prefixes(Authority.INBOX_PREFIX, "_R_.", "_GR_.", "$JS.", "$JSC.");
+
     private AuthorityRules() {}
 
     /** Whether a message may be routed by this subject at all. */
     static boolean maySend(Envelope message, Slice subject) {
+        if (message.authority() == Authority.COMMAND && message.shownSlice().isEmpty()) {
+            return true;
+        }
         if (!isService(subject)) {
-            return message.authority() != Authority.DATA || !ManagementSubjects.isInbox(subject);
+            return message.authority() != Authority.DATA
+                    || !(ManagementSubjects.isInbox(subject) || matches(NODE_INBOXES, subject));
         }
         // Services read the subject that a delivery shows, so no delivery may reach one.
         return message.shownSlice().isEmpty()
@@ -67,6 +81,43 @@ public final class AuthorityRules {
             return untrusted ? Authority.FOREIGN_ACK : Authority.COMMAND;
         }
         return untrusted || isInbox(reply) ? Authority.REPLY : Authority.DATA;
+    }
+
+    /** Returns the name of a header that asks a stream of a managed account for more than its publisher may do, or null. */
+    public static String deniedHeader(Envelope message, Permissions permissions) {
+        if (!needsHeaderCheck(message, message.account())) {
+            return null;
+        }
+        StreamSubjects stream = message.account().streamFor(message.route());
+        Slice subject = message.subjectSlice();
+        boolean mayReachEdge = message.isLeafLinked() && message.shownSlice().isEmpty() && !isAnswer(subject);
+        if (stream == null && !mayReachEdge && !matches(WRITES, subject)) {
+            return null;
+        }
+        return HeaderRights.denied(
+                message.content().headers().text(),
+                stream == null ? StreamSubjects.UNKNOWN : stream,
+                permissions.publishRights(),
+                permissions.subscribeRights());
+    }
+
+    /** Whether an exporter's message acts only on its own subject in the importer's stream. */
+    static boolean mayImport(Envelope message, Account importer, Slice subject) {
+        return !needsHeaderCheck(message, importer)
+                || HeaderRights.stayWithin(
+                        message.content().headers().text(), importer.streamFor(subject.text()), subject.text());
+    }
+
+    private static boolean needsHeaderCheck(Envelope message, Account account) {
+        Slice headers = message.content().headers();
+        return !headers.isEmpty()
+                && account.isManaged()
+                && HeaderRights.needsCheck(headers.bytes(), headers.offset(), headers.length());
+    }
+
+    /** Whether clients or servers expect answers on this subject by default. */
+    public static boolean isAnswer(Slice subject) {
+        return matches(ANSWERS, subject);
     }
 
     /** Whether a server acts on messages with this subject. */

@@ -534,6 +534,9 @@ public final class Envelope implements RoutedMessage {
                 next.source = asInternal(remote);
             }
             next.setSubject(newSubject);
+            if (relayedAs == Authority.DATA && !AuthorityRules.mayImport(next, to, next.subject)) {
+                next.setAuthority(Authority.REPLY);
+            }
             if (!Objects.equals(newReply, reply())) {
                 next.setReply(newReply);
             }

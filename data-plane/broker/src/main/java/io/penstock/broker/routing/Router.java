@@ -309,6 +309,7 @@ public final class Router {
     private int deliverToHandler(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Handler target) {
         if ((target.scope() == SubscriptionTarget.Scope.NODE && message.isRemote())
                 || !AuthorityRules.mayHandle(message, hop.sub(), target.function())
+                || (hop.sub().isShadow() && target.function().isStream() && !mayImport(message, hop))
                 || hop.sub().claim(false) == Claim.REFUSED) {
             return 0;
         }
@@ -327,6 +328,11 @@ public final class Router {
         } finally {
             end(rewritten);
         }
+    }
+
+    private static boolean mayImport(Envelope message, DeliveryPlan.Hop hop) {
+        Slice subject = hop.subject() == null ? message.subjectSlice() : hop.subject();
+        return AuthorityRules.mayImport(message, hop.sub().original().account(), subject);
     }
 
     private static int call(SubscriptionEntry sub, SubscriptionTarget.Handler target, Envelope message) {

@@ -1,16 +1,20 @@
 package io.penstock.broker.sharing;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.StreamSubjects;
+import io.penstock.broker.permission.HeaderRights;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.LatencyTracker.Outcome;
 import io.penstock.broker.tracing.MessageTrace;
 import io.penstock.broker.tracing.TraceHeaders;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -72,6 +76,7 @@ final class ServiceImport implements MessageTarget, Wiring {
         String mapped = exporter.mappings().map(subject, ThreadLocalRandom.current()::nextInt);
         if (mapped == null
                 || Management.isInbox(mapped)
+                || !staysWithinShare(message, mapped)
                 || (Management.isPrivileged(mapped) && message.origin().management())) {
             return 0;
         }
@@ -101,6 +106,26 @@ final class ServiceImport implements MessageTarget, Wiring {
             latency.failed(measurement, Outcome.UNAVAILABLE);
         }
         return reached;
+    }
+
+    /** Schedules and rollups reach all shared subjects for a sender who may publish to all, else only the message's own. */
+    private boolean staysWithinShare(RoutedMessage message, String subject) {
+        if (message.headersLength() == 0 || !exporter.isManaged()) {
+            return true;
+        }
+        byte[] headers = message.headers();
+        if (!HeaderRights.needsCheck(headers, 0, headers.length)) {
+            return true;
+        }
+        Connection sender = message.connection();
+        boolean all = sender != null
+                && HeaderRights.covers(
+                        sender.permissions().publishRights(), spec.path().local());
+        StreamSubjects stream = subject.startsWith("$JS.") ? StreamSubjects.UNKNOWN : exporter.streamFor(subject);
+        return HeaderRights.stayWithin(
+                new String(headers, StandardCharsets.ISO_8859_1),
+                stream,
+                all ? spec.path().remote() : subject);
     }
 
     /** A leaf node can name any reply subject, and must not have the responder acknowledge the exporter's messages. */

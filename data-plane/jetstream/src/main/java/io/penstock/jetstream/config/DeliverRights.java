@@ -38,7 +38,7 @@ public final class DeliverRights {
         }
         boolean unstored;
         if (stored != null && stored.deliverSubject().equals(subject)) {
-            unstored = stored.metadata().containsKey(UNSTORED_KEY);
+            unstored = !isNeverStored(config) && authority(stored) == Authority.REPLY;
         } else {
             check(origin, account, stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
             unstored = !isNeverStored(config) && !mayWrite(origin, stream, subject);

@@ -60,7 +60,7 @@ public final class DroppedPublishes {
         hosts.control().loop().execute(() -> {
             waitingAnswers.decrementAndGet();
             HostedAccount account = hosts.control().enabled(accountName);
-            StreamConfig stream = account == null ? null : streamFor(account, Subjects.toUtf8(subject));
+            StreamConfig stream = account == null ? null : hosts.streamFor(accountName, Subjects.toUtf8(subject));
             ApiError error = stream == null || stream.noAck()
                     ? null
                     : refusal.apply(account.context().restriction());
@@ -68,10 +68,5 @@ public final class DroppedPublishes {
                 account.send(reply, null, Headers.NONE, new PubAcks(stream.name(), "").refused(error));
             }
         });
-    }
-
-    private StreamConfig streamFor(HostedAccount account, String subject) {
-        StreamConfig local = hosts.catalog().streamFor(account.name(), subject);
-        return local == null ? account.context().remote().taking(subject) : local;
     }
 }

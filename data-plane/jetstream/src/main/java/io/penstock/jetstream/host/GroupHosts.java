@@ -19,6 +19,7 @@ import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -269,5 +270,11 @@ public final class GroupHosts {
             byIndex(asker.index()).account(account).streams().reclaim(key);
         }
         census.count(account, asker, key, reclaim, result);
+    }
+
+    /** The account's stream, in any region, that takes this subject, or null. Any thread. */
+    public StreamConfig streamFor(String account, String subject) {
+        StreamConfig local = catalog().streamFor(account, subject);
+        return local == null ? accounts().get(account).remote().taking(subject) : local;
     }
 }

@@ -10,19 +10,36 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.NatsHash;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Limits a bucket's readers in a managed account to watchers. Clients name a watcher at random, so a reader's permissions must
  * allow creating and deleting consumers of any name.
  */
 final class BucketReaders {
+    /** Names the reader who created a watcher. Clients ignore keys with this prefix when they compare. */
+    private static final String OWNER_KEY = "_nats.watcher.owner";
+
     private BucketReaders() {}
 
-    /** Checks the configuration that a request asks for. A reader's edge site may mirror the bucket. */
-    static void checkWanted(ApiCall call, String stream, String name, ConsumerConfig config) {
-        if (!isWatcher(config) && onlyReads(call, stream, name)) {
+    /** Checks the configuration that a request asks for, and adds a reader as its owner. A reader's edge site may mirror the bucket. */
+    static ConsumerConfig admit(ApiCall call, String stream, String name, ConsumerConfig config) {
+        if (!onlyReads(call, stream, name)) {
+            return config;
+        }
+        if (!isWatcher(config)) {
             throw refusal();
         }
+        Map<String, String> metadata = new HashMap<>(config.metadata());
+        metadata.put(OWNER_KEY, owner(call.origin()));
+        return config.toBuilder().metadata(metadata).build();
+    }
+
+    /** A user keeps its name when its key changes. Other readers see the result, so it is hashed. */
+    private static String owner(MessageOrigin origin) {
+        return NatsHash.of(origin.nameTag().isEmpty() ? origin.user() : origin.issuerKey() + " " + origin.nameTag());
     }
 
     /** Checks the consumer that a request would change or delete. */
@@ -33,7 +50,8 @@ final class BucketReaders {
         boolean receives = config.deliverSubject().isEmpty()
                 ? call.origin().rights().allows("$JS.API.CONSUMER.MSG.NEXT." + tokens(call, stream, name))
                 : call.origin().subscribeRights().allows(Subjects.fromUtf8(config.deliverSubject()));
-        if (!receives || !isWatcher(config) || !ConsumerRules.counts(config)) {
+        boolean owns = owner(call.origin()).equals(config.metadata().get(OWNER_KEY));
+        if (!owns || !receives || !isWatcher(config) || !ConsumerRules.counts(config)) {
             throw refusal();
         }
     }

@@ -204,14 +204,14 @@ public final class ConsumerChanges {
         ConsumerConfigRules rules =
                 new ConsumerConfigRules(options, account.limits(), tiers.limits(merged), parent, request.pedantic());
         ConsumerConfig checked = rules.check(merged);
-        ConsumerConfig config = account.context().isManaged()
+        ConsumerConfig wanted = account.context().isManaged()
                 ? DeliverRights.apply(call.origin(), account.name(), call.askedName(stream.name()), stored, checked)
                 : checked;
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
-        BucketReaders.checkWanted(call, stream.name(), id, config);
+        ConsumerConfig config = BucketReaders.admit(call, stream.name(), id, wanted);
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {

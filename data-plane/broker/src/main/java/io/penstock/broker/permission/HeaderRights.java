@@ -1,0 +1,72 @@
+package io.penstock.broker.permission;
+
+import io.penstock.broker.internal.PublishRights;
+import io.penstock.broker.internal.StreamSubjects;
+import io.penstock.protocol.Subjects;
+import java.util.List;
+
+/** Checks the headers that make a stream act on other subjects than the message's own. */
+public final class HeaderRights {
+    private HeaderRights() {}
+
+    /** Whether a header block may have such a header. Allocates nothing. */
+    public static boolean needsCheck(byte[] bytes, int offset, int length) {
+        int end = offset + length;
+        for (int at = offset; at < end; at++) {
+            if (bytes[at] == '\n'
+                    && (has(bytes, at + 1, end, "Nats-Schedule") || has(bytes, at + 1, end, "Nats-Rollup:"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the name of a header that the rights do not cover, or null. */
+    public static String denied(String headers, StreamSubjects stream, PublishRights publish, PublishRights subscribe) {
+        for (String line : headers.split("\r\n")) {
+            int colon = line.indexOf(':');
+            String name = line.substring(0, Math.max(0, colon));
+            String value = line.substring(colon + 1).replaceFirst("^ +", "");
+            boolean allowed = value.isEmpty()
+                    || switch (name) {
+                        case "Nats-Schedule-Target", "Nats-Scheduler" -> publish.allows(value);
+                        case "Nats-Schedule-Source" -> subscribe.allows(value);
+                        case "Nats-Rollup" -> !value.strip().equalsIgnoreCase("all") || mayEmpty(stream, publish);
+                        default -> true;
+                    };
+            if (!allowed) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Whether the headers of another account's message act only on the subjects of a pattern.
+     *
+     * @param stream null if no stream takes the message
+     */
+    public static boolean stayWithin(String headers, StreamSubjects stream, String pattern) {
+        PublishRights shared = new PublishRights(true, List.of(pattern), List.of());
+        return stream == null || denied(headers, stream, shared, shared) == null;
+    }
+
+    /** Whether every subject of the pattern is allowed. */
+    public static boolean covers(PublishRights rights, String pattern) {
+        return rights.allows(pattern) && rights.deny().stream().noneMatch(denied -> Subjects.overlap(denied, pattern));
+    }
+
+    /** A user who may publish to all subjects of a stream could also roll them up one by one. */
+    private static boolean mayEmpty(StreamSubjects stream, PublishRights publish) {
+        return covers(publish, "$JS.API.STREAM.PURGE." + stream.name())
+                || stream.subjects().stream().allMatch(subject -> covers(publish, subject));
+    }
+
+    private static boolean has(byte[] bytes, int at, int end, String text) {
+        int matched = 0;
+        while (matched < text.length() && at + matched < end && bytes[at + matched] == text.charAt(matched)) {
+            matched++;
+        }
+        return matched == text.length();
+    }
+}
