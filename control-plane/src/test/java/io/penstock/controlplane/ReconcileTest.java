@@ -343,6 +343,25 @@ class ReconcileTest extends ApiTest {
     }
 
     @Test
+    void revokingAnIssuanceEndsTheOlderOnesOfItsKeyAndNoNewerOne() {
+        Tenant tenant = Tenant.signedUp(base, "samekey");
+        String key = "U" + "B".repeat(55);
+        Map<String, String> form = Map.of("name", "own", "public_key", key);
+        Answer old = tenant.api().post(tenant.accountPath() + "/credentials", form, "Idempotency-Key", "1");
+        String issue = "/v1/users/" + old.text("user.id") + "/actions/issue";
+        Answer middle = tenant.api().post(issue, Map.of("public_key", key), "Idempotency-Key", "2");
+        Answer newest = tenant.api().post(issue, Map.of("public_key", key), "Idempotency-Key", "3");
+
+        tenant.api().post("/v1/issuances/" + middle.text("issuance.id") + "/actions/revoke", Map.of());
+
+        assertThat(List.of(old, middle, newest))
+                .map(one -> tenant.api()
+                        .get("/v1/issuances/" + one.text("issuance.id"))
+                        .text("state"))
+                .containsExactly("revoked", "revoked", "active");
+    }
+
+    @Test
     void revokeTakesBackWhatWasIssued() {
         Tenant tenant = Tenant.signedUp(base, "revoke");
         Answer made =

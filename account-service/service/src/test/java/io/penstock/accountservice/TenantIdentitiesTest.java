@@ -30,6 +30,7 @@ import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
@@ -159,11 +160,10 @@ class TenantIdentitiesTest {
     }
 
     @Test
-    void revokingAllUsersCoversAJwtThatIsDatedAheadAndNoLaterOne() throws Exception {
+    void revokingAllUsersCoversAnUnseenJwtThatIsDatedAhead() throws Exception {
         ok(register("own", key.publicKey(), false));
         long ahead = Instant.now().getEpochSecond() + 55;
         String leaked = signedAt(ahead);
-        connect(leaked).close();
 
         ok(revoke("*"));
 
@@ -182,6 +182,60 @@ class TenantIdentitiesTest {
         connect(issued.text("creds")).close();
         ok(api.post(
                 account + "/revocations", Map.of("user_public_key", issued.text("user_public_key"), "before", next)));
+    }
+
+    @Test
+    void credentialsOfOneKeyAreRevokedApart() throws Exception {
+        ok(register("own", key.publicKey(), false));
+        issueToService();
+        ok(revoke("*"));
+        String user = userKey();
+        long old = issuedSecond(user);
+        long rotated = issuedSecond(user);
+        long last = issuedSecond(user);
+
+        ok(api.post(account + "/revocations", Map.of("user_public_key", user, "before", old)));
+        assertThat(claims().isRevoked(user, old)).isTrue();
+        assertThat(claims().isRevoked(user, rotated)).isFalse();
+        ok(revoke("*"));
+        assertThat(claims().isRevoked(user, last)).isTrue();
+
+        update("issuance set issued_at = issued_at + 3600");
+        assertThat(issueTo(user).status()).isEqualTo(429);
+    }
+
+    private long issuedSecond(String user) {
+        return Instant.parse(ok(issueTo(user)).text("issued_at")).getEpochSecond();
+    }
+
+    private Answer issueTo(String user) {
+        return api.post(groups + "apps/issue", Wishes.issue(UUID.randomUUID().toString(), "app", user));
+    }
+
+    @Test
+    void anOlderDatabaseBringsBackNoReplacedSentinelOrService() throws Exception {
+        issueToService();
+        String successor = ok(issue("apps", "next")).text("user_public_key");
+        String current =
+                sentinelKey(api.put(callout, Map.of("service_user_id", "user_next", "target_account_ids", List.of())));
+        AccountClaims active = claims();
+        ok(api.put(account, Wishes.account(2, "acme", "suspended")));
+        AccountClaims suspended = claims();
+        ok(api.put(account, Wishes.account(3, "acme", "active")));
+        for (AccountClaims held : List.of(suspended, active)) {
+            ok(api.delete(callout));
+            String replaced = sentinelKey(putCallout(List.of()));
+            adopt(held);
+            assertThat(claims().signingKeys())
+                    .extracting(SigningKey::key)
+                    .contains(current, sentinelKey(api.get(callout)))
+                    .doesNotContain(replaced);
+        }
+        assertThat(claims().authorization().authUsers()).containsExactly(successor);
+    }
+
+    private static String sentinelKey(Answer answer) throws InvalidTokenException {
+        return JwtDecoder.decodeUser(ok(answer).text("sentinel_jwt")).issuer();
     }
 
     private String signedAt(long second) {
@@ -217,6 +271,7 @@ class TenantIdentitiesTest {
     void theJournalKeepsARemovedKeyOutOfAnOlderDatabase() {
         ok(register("own", key.publicKey(), false));
         ok(api.delete(groups + "own"));
+        assertThat(claims().tags()).contains(TenantKeys.FORMER_TAG);
         update("signing_key_group set state = 'ACTIVE'");
         assertThat(journal.reconcile()).isEqualTo(1);
 

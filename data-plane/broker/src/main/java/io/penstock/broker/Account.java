@@ -62,7 +62,7 @@ public interface Account {
         return null;
     }
 
-    /** Whether its tenant holds any of its signing keys. */
+    /** Whether its tenant holds, or once held, any of its signing keys. */
     boolean hasTenantKeys();
 
     void setTenantKeys(boolean any);

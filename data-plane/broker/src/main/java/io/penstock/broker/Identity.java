@@ -54,6 +54,10 @@ public record Identity(
             return new Grant(account, used, user, stated, bytes);
         }
 
+        public Grant withUser(UserClaims changed) {
+            return new Grant(account, sentinel, changed, stated, bytes);
+        }
+
         /** The user when no template gives it limits. nats-server 2.14 ignored them, so services omit them. */
         public UserClaims unscopedUser() {
             return new UserClaims(

@@ -1,5 +1,6 @@
 package io.penstock.claims;
 
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -8,6 +9,11 @@ import java.util.Locale;
  */
 public final class TenantKeys {
     public static final String TAG_PREFIX = "penstock-tenant-key:";
+
+    /** Marks an account that has no such key now but may have had one. Its users' MQTT sessions outlast their key. */
+    public static final String FORMER_TAG = TAG_PREFIX + "former";
+    /** How far ahead a user's time of issue may be. */
+    public static final Duration MAX_CLOCK_LEAD = Duration.ofMinutes(1);
 
     private TenantKeys() {}
 

@@ -43,7 +43,7 @@ class CalloutClaims {
         Sentinel sentinel = Sentinel.of(callout);
         List<SigningKey> keys = new ArrayList<>(claims.signingKeys());
         if (account.state == AccountState.ACTIVE) {
-            keys.add(sentinel.signingKey());
+            keys.addAll(Sentinel.signingKeys(callout));
         }
         List<String> targets =
                 targets(callout).stream().map(target -> target.publicKey).toList();

@@ -161,6 +161,16 @@ public class CalloutService {
         if (List.of("*", sentinel.subject()).contains(event.userPublicKey)
                 && event.revokedAt >= sentinel.registered().issuedAt()) {
             callout.sentinelJwt = newSentinel(account);
+            callout.adoptedSentinelKeys = "";
+        }
+    }
+
+    /** Voids a sentinel that newer claims have replaced. Theirs stays valid, but its token is lost, so the API gets another. */
+    void adoptSentinel(AccountEntity account, CalloutEntity callout, AccountClaims newer) {
+        List<String> keys = Sentinel.keysIn(newer);
+        if (!keys.isEmpty() && !keys.contains(Sentinel.of(callout).claims().issuer())) {
+            callout.sentinelJwt = newSentinel(account);
+            callout.adoptedSentinelKeys = String.join(",", keys);
         }
     }
 

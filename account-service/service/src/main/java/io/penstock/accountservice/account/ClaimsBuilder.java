@@ -84,7 +84,10 @@ public class ClaimsBuilder {
     private AccountClaims withTenantKeyTags(AccountClaims claims, AccountEntity account) {
         Stream<String> others = claims.tags().stream()
                 .filter(tag -> !tag.strip().toLowerCase(Locale.ROOT).startsWith(TenantKeys.TAG_PREFIX));
-        Stream<String> ofKeys = groups.tenantKeys(account.accountId).stream().map(TenantKeys::tag);
+        List<String> keys = groups.tenantKeys(account.accountId);
+        Stream<String> ofKeys = keys.isEmpty() && account.identitiesRevision != null
+                ? Stream.of(TenantKeys.FORMER_TAG)
+                : keys.stream().map(TenantKeys::tag);
         return claims.toBuilder().tags(Stream.concat(others, ofKeys).toList()).build();
     }
 

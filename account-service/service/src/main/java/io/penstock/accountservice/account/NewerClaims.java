@@ -8,6 +8,7 @@ import io.penstock.accountservice.store.CalloutEntity;
 import io.penstock.accountservice.store.Callouts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
+import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.accountservice.store.RevocationEvent;
@@ -43,6 +44,8 @@ public class NewerClaims {
     private final Accounts accounts;
     private final Groups groups;
     private final Callouts callouts;
+    private final CalloutService calloutService;
+    private final Issuances issuances;
     private final Revocations revocations;
     private final RevocationService revocationService;
     private final RevocationJournal journal;
@@ -53,6 +56,8 @@ public class NewerClaims {
             Accounts accounts,
             Groups groups,
             Callouts callouts,
+            CalloutService calloutService,
+            Issuances issuances,
             Revocations revocations,
             RevocationService revocationService,
             RevocationJournal journal,
@@ -61,6 +66,8 @@ public class NewerClaims {
         this.accounts = accounts;
         this.groups = groups;
         this.callouts = callouts;
+        this.calloutService = calloutService;
+        this.issuances = issuances;
         this.revocations = revocations;
         this.revocationService = revocationService;
         this.journal = journal;
@@ -99,6 +106,9 @@ public class NewerClaims {
         List<String> removed = new ArrayList<>(removeKeysMissingFrom(held, account));
         removed.addAll(removeTenantKeysMissingFrom(held, account));
         narrowCallout(held, account);
+        if (held.tags().stream().anyMatch(tag -> tag.startsWith(TenantKeys.TAG_PREFIX))) {
+            account.trackIdentities();
+        }
         // The next token must be newer than the nodes', or they would not take it.
         account.jwtIat = issuedAt;
         account.revision++;
@@ -126,6 +136,9 @@ public class NewerClaims {
             audit.append(Statement.SELF, "auth_callout.removed", account.accountId, Map.of("reason", REASON));
             return;
         }
+        calloutService.adoptSentinel(account, callout, held);
+        callout.xkey = held.authorization().xkey();
+        callout.serviceUserId = serviceUser(callout, held);
         Set<String> gone = new HashSet<>(own.allowedAccounts());
         held.authorization().allowedAccounts().forEach(gone::remove);
         callout.targetAccountIds = Stream.of(callout.targetAccountIds.split(",", -1))
@@ -133,6 +146,22 @@ public class NewerClaims {
                 .filter(target -> !gone.contains(target.publicKey))
                 .map(target -> target.accountId)
                 .collect(Collectors.joining(","));
+    }
+
+    /** A user whose valid credential the claims do not list was replaced. Returns nobody if the ledger lacks its successor. */
+    private String serviceUser(CalloutEntity callout, AccountClaims held) {
+        List<String> listed = held.authorization().authUsers();
+        boolean replaced =
+                issuances
+                        .unexpired(
+                                callout.accountId,
+                                callout.serviceUserId,
+                                held.registered().issuedAt())
+                        .stream()
+                        .anyMatch(issued -> held.maySignUsers(issued.signingPublicKey)
+                                && !held.isRevoked(issued.userPublicKey, issued.issuedAt)
+                                && !listed.contains(issued.userPublicKey));
+        return replaced ? issuances.userOfAny(callout.accountId, listed).orElse("") : callout.serviceUserId;
     }
 
     private List<String> removeKeysMissingFrom(AccountClaims held, AccountEntity account) {

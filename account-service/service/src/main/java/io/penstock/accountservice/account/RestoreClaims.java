@@ -11,6 +11,10 @@ final class RestoreClaims {
 
     private RestoreClaims() {}
 
+    static boolean isRestoring(AccountClaims claims) {
+        return claims.limits().equals(AccountLimits.UNLIMITED.withJetStream(UNLIMITED));
+    }
+
     /**
      * Only management users can connect, so no client makes a stream whose name the restore needs. Limits and tags are
      * left out, because an account may hold streams that its limits, restriction or regions would now refuse.

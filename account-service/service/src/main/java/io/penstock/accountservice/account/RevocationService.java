@@ -9,6 +9,7 @@ import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.TenantKeys;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -19,18 +20,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.ToLongFunction;
 
 /** Revocations: an append-only log, of which the claims show what is in force. */
 @ApplicationScoped
 public class RevocationService {
     /** Nodes whose clocks run late still see a token as valid for this long after it expired. */
     private static final long PRUNE_MARGIN_SECONDS = 3600;
-
-    /** Nodes admit an {@code iat} that is one minute ahead. Anything far beyond that comes from a node's wrong clock. */
-    private static final long MAX_LEAD_SECONDS = 120;
 
     private final Accounts accounts;
     private final Revocations revocations;
@@ -63,28 +59,14 @@ public class RevocationService {
     /**
      * Voids every token of a user (or of all, `*`) issued until a unix second, or until now without one; returns that second. One
      * that an earlier revocation already voids stays void: the later second counts.
-     *
-     * @param latestTenantIat by an account's public key, the latest {@code iat} that nodes have seen from its tenant
      */
-    public long revoke(
-            Statement statement,
-            String accountId,
-            String userPublicKey,
-            String reason,
-            Long before,
-            ToLongFunction<String> latestTenantIat) {
+    public long revoke(Statement statement, String accountId, String userPublicKey, String reason, Long before) {
         checkKey(userPublicKey);
-        long seen = userPublicKey.equals("*") && before == null
-                ? publicKeyIfTenantSigns(accountId)
-                        .map(latestTenantIat::applyAsLong)
-                        .orElse(0L)
-                : 0;
         RevocationEvent revoked = Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             long now = clock.instant().getEpochSecond();
-            // A token issued just after an earlier revocation carries that second plus one, which may be ahead of now.
-            long lastIssued = Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1);
-            if (before != null && (before < 1 || before > Math.max(now + 1, lastIssued))) {
+            long latest = latestIat(accountId, userPublicKey, now);
+            if (before != null && (before < 1 || before > Math.max(now + 1, latest))) {
                 throw ProblemException.invalid("before must be a unix second that is not in the future");
             }
             Map<String, RevocationEvent> inForce = revocations.inForce(accountId);
@@ -93,9 +75,7 @@ public class RevocationService {
                 RevocationLimit.requireRoomFor(userPublicKey, inForce);
             }
             RevocationEvent earlier = inForce.get(userPublicKey);
-            long second = before == null
-                    ? Math.max(lastIssued, Math.min(seen, now + MAX_LEAD_SECONDS))
-                    : Math.max(before, earlier == null ? 0 : earlier.revokedAt);
+            long second = before == null ? latest : Math.max(before, earlier == null ? 0 : earlier.revokedAt);
             RevocationEvent event =
                     append(statement, account, userPublicKey, RevocationEvent.Kind.REVOKED, second, reason);
             audit.append(
@@ -109,10 +89,15 @@ public class RevocationService {
         return revoked.revokedAt;
     }
 
-    private Optional<String> publicKeyIfTenantSigns(String accountId) {
-        return Transaction.call(() -> accounts.findByIdOptional(accountId)
-                .filter(_ -> !groups.tenantKeys(accountId).isEmpty())
-                .map(account -> account.publicKey));
+    /** The latest time of issue that a token of this key can have and be admitted now. It may be ahead of the clock. */
+    private long latestIat(String accountId, String userPublicKey, long now) {
+        boolean tenantSigns =
+                userPublicKey.equals("*") && !groups.tenantKeys(accountId).isEmpty();
+        // A token issued just after an earlier revocation carries that second plus one.
+        long issued = Math.max(
+                issuances.lastIssuedSecond(accountId, userPublicKey),
+                revocations.lastRevokedSecond(accountId, userPublicKey) + 1);
+        return Math.max(issued, tenantSigns ? now + TenantKeys.MAX_CLOCK_LEAD.toSeconds() : now);
     }
 
     /**

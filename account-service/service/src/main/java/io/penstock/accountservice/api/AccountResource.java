@@ -8,7 +8,6 @@ import io.penstock.accountservice.issue.Ledger;
 import io.penstock.accountservice.issue.ManagementCredentials;
 import io.penstock.accountservice.store.SyncState;
 import io.penstock.accountservice.sync.SyncQueue;
-import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.DELETE;
@@ -31,7 +30,6 @@ public class AccountResource {
     private final Ledger ledger;
     private final Views views;
     private final SyncQueue queue;
-    private final SystemConnections system;
     private final CurrentStatement statement;
 
     AccountResource(
@@ -42,7 +40,6 @@ public class AccountResource {
             Ledger ledger,
             Views views,
             SyncQueue queue,
-            SystemConnections system,
             CurrentStatement statement) {
         this.accounts = accounts;
         this.revocations = revocations;
@@ -51,7 +48,6 @@ public class AccountResource {
         this.ledger = ledger;
         this.views = views;
         this.queue = queue;
-        this.system = system;
         this.statement = statement;
     }
 
@@ -95,7 +91,7 @@ public class AccountResource {
         String reason = request == null || request.reason() == null ? "" : request.reason();
         String key = request == null ? null : request.userPublicKey();
         Long before = request == null ? null : request.before();
-        long second = revocations.revoke(statement.get(), accountId, key, reason, before, system::latestTenantIat);
+        long second = revocations.revoke(statement.get(), accountId, key, reason, before);
         queue.requestAndWait(accountId);
         AccountView view = views.summary(accountId);
         return Response.status(201)

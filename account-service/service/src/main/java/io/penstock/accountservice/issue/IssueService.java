@@ -35,6 +35,8 @@ import java.util.Map;
 @ApplicationScoped
 public class IssueService {
     private static final int MAX_TAGS = 64;
+    /** How far ahead a burst for one key may date its tokens. */
+    private static final long MAX_LEAD_SECONDS = 120;
 
     private final Accounts accounts;
     private final GroupService groups;
@@ -103,9 +105,8 @@ public class IssueService {
             refuseRepetition(accountId, request.issuanceId());
             callouts.beforeIssue(account, request.userId());
             long now = clock.instant().getEpochSecond();
-            // A node voids what was issued in the very second of a revocation: a token issued after one is later.
-            long issuedAt = Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1);
-            long expiresAt = issuedAt + request.ttlSeconds();
+            long issuedAt = nextSecond(accountId, userPublicKey, now);
+            long expiresAt = now + request.ttlSeconds();
             UserSigner.Signed result = signer.sign(
                     account, group, userPublicKey, request.name(), request.signedTags(), issuedAt, expiresAt);
             IssuanceEntity issuance = record(
@@ -118,10 +119,19 @@ public class IssueService {
                     issuedAt,
                     expiresAt,
                     generated != null);
-            // A caller's own key can have several tokens of one second, which would share a record.
             return new Secrets(result.jwt(), generated == null ? null : devices.newPassword(account, group, issuance));
         });
         return answer(request.issuanceId(), userPublicKey, secrets, generated);
+    }
+
+    /** A revocation names a key and a second, so each token of a key has its own second, after any that is revoked. */
+    private long nextSecond(String accountId, String userPublicKey, long now) {
+        long last = issuances.lastIssuedSecond(accountId, userPublicKey);
+        if (last >= now + MAX_LEAD_SECONDS) {
+            throw ProblemException.of(ErrorCode.RATE_LIMITED, "one public key gets at most one token a second")
+                    .param("retry_after", last + 1 - now - MAX_LEAD_SECONDS);
+        }
+        return Math.max(now, Math.max(last, revocations.lastRevokedSecond(accountId, userPublicKey)) + 1);
     }
 
     private void refuseRepetition(String accountId, String issuanceId) {

@@ -31,7 +31,6 @@ public final class SystemAccount {
                                 "$SYS.REQ.CLAIMS.DIGEST",
                                 "$SYS.REQ.ACCOUNTS.ACTIVE",
                                 "$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP",
-                                "$SYS.REQ.ACCOUNT.*.INFO",
                                 "$SYS.REQ.SERVER.PING.IDZ",
                                 "$SYS.REQ.SERVER.PING.STATSZ"),
                         List.of()),

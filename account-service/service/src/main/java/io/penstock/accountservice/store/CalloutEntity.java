@@ -20,4 +20,6 @@ public class CalloutEntity {
     public String targetAccountIds;
 
     public String sentinelJwt;
+    /** The signing keys of valid sentinels whose tokens an older database has lost, joined by commas. */
+    public String adoptedSentinelKeys = "";
 }

@@ -4,6 +4,7 @@ import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The ledger of issued tokens. */
@@ -35,10 +36,20 @@ public class Issuances implements PanacheRepositoryBase<IssuanceEntity, String> 
 
     /** Unix second after which every issued token of this key (`*` for all keys) is expired; empty when none is known. */
     public OptionalLong lastExpiry(String accountId, String userPublicKey) {
+        return max("expiresAt", accountId, userPublicKey);
+    }
+
+    /** The latest time of issue of this key's tokens (`*` for all keys), or 0. */
+    public long lastIssuedSecond(String accountId, String userPublicKey) {
+        return max("issuedAt", accountId, userPublicKey).orElse(0);
+    }
+
+    private OptionalLong max(String field, String accountId, String userPublicKey) {
+        // A condition with "or" could not use the index of keys.
+        String ofKey = userPublicKey.equals("*") ? ":key = '*'" : "userPublicKey = :key";
         Long last = getEntityManager()
                 .createQuery(
-                        "select max(expiresAt) from IssuanceEntity where accountId = :account"
-                                + " and (:key = '*' or userPublicKey = :key)",
+                        "select max(" + field + ") from IssuanceEntity where accountId = :account and " + ofKey,
                         Long.class)
                 .setParameter("account", accountId)
                 .setParameter("key", userPublicKey)
@@ -57,6 +68,13 @@ public class Issuances implements PanacheRepositoryBase<IssuanceEntity, String> 
 
     public List<IssuanceEntity> unexpired(String accountId, String userId, long nowSeconds) {
         return list("accountId = ?1 and userId = ?2 and expiresAt >= ?3", accountId, userId, nowSeconds);
+    }
+
+    /** The user who last got a token for one of these keys. */
+    public Optional<String> userOfAny(String accountId, List<String> userPublicKeys) {
+        return find("accountId = ?1 and userPublicKey in ?2 order by createdAt desc", accountId, userPublicKeys)
+                .firstResultOptional()
+                .map(issuance -> issuance.userId);
     }
 
     /** Reads tags that are joined by commas. */

@@ -240,31 +240,14 @@ public final class SystemConnection implements NodeClaims {
         return new NodeStores(open(), target.alone() ? "" : target.region());
     }
 
-    /** A request without a filter also reaches other regions. Their own connections wait for their answers. */
-    private boolean isOwn(byte[] reply) {
-        return target.alone() || replies.isFromCluster(reply, target.region());
-    }
-
-    /** The latest {@code iat} of the account's tenant-signed users on the nodes that answer, or 0. */
-    long latestTenantIat(String accountPublicKey) {
-        String subject = "$SYS.REQ.ACCOUNT." + accountPublicKey + ".INFO";
-        try {
-            return gather(open(), subject, new byte[0], this::isOwn, Math.max(1, nodes.size()), PING_LIMIT).stream()
-                    .mapToLong(
-                            body -> replies.data(body).path("latest_tenant_iat").asLong())
-                    .max()
-                    .orElse(0);
-        } catch (NoConnectionException _) {
-            return 0;
-        }
-    }
-
     private Outcome change(String subject, String jwt) {
         Set<String> expected = nodes;
         byte[] body = jwt.getBytes(StandardCharsets.US_ASCII);
         Duration limit = config.sync().pushTimeout();
-        Outcome outcome = replies.outcome(
-                expected, gather(open(), subject, body, this::isOwn, Math.max(1, expected.size()), limit));
+        // A change also reaches other regions through the gateways. Their own connections wait for their answers.
+        Predicate<byte[]> own = target.alone() ? _ -> true : reply -> replies.isFromCluster(reply, target.region());
+        Outcome outcome =
+                replies.outcome(expected, gather(open(), subject, body, own, Math.max(1, expected.size()), limit));
         if (!outcome.complete()) {
             // A node that was silent may have left: the next attempt asks those that are there then.
             refreshNodes();

@@ -59,14 +59,6 @@ public class SystemConnections {
         return regions.stream().filter(SystemConnection::isConnected).toList();
     }
 
-    /** The latest {@code iat} of the account's tenant-signed users in any region, or 0. */
-    public long latestTenantIat(String accountPublicKey) {
-        return regions.stream()
-                .mapToLong(region -> region.latestTenantIat(accountPublicKey))
-                .max()
-                .orElse(0);
-    }
-
     @PreDestroy
     void close() throws InterruptedException {
         for (SystemConnection region : regions) {

@@ -235,7 +235,7 @@ public class RevocationResource {
     }
 
     private List<IssuanceEntity> voided(String account, String key, Instant before) {
-        return caller.onResource(account, scope -> goodUntil(account, key, before == null ? clock.instant() : before));
+        return caller.onResource(account, scope -> goodUntil(account, key, before == null ? Instant.MAX : before));
     }
 
     private List<IssuanceEntity> goodUntil(String account, String key, Instant before) {

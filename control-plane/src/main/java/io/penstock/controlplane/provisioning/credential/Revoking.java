@@ -13,7 +13,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Takes issuances back. Each key is revoked at account-service before it is noted here; a repeat does no harm. A revocation counts for a
- * key: where a newer JWT of the same key is to stay, it goes as far as the older one only.
+ * key up to a second, so it also ends the key's JWTs that are no newer. Newer ones stay.
  */
 @ApplicationScoped
 public class Revoking implements DueHandler {
@@ -86,30 +85,22 @@ public class Revoking implements DueHandler {
                 .filter(row -> row.userPublicKey != null)
                 .collect(Collectors.toMap(
                         row -> row.userPublicKey, row -> row.issuedAt, (one, two) -> one.isAfter(two) ? one : two));
-        Set<String> leaving = new HashSet<>(which);
-        for (Map.Entry<String, Instant> key : untilByKey.entrySet()) {
-            Instant until = tenant.run(scope -> until(accountId, key.getKey(), key.getValue(), leaving));
-            accountService.revoke(why, accountId, key.getKey(), reason, until);
-        }
+        Set<String> voided = going.stream().map(row -> row.id).collect(Collectors.toCollection(HashSet::new));
+        untilByKey.forEach((key, last) -> {
+            List<IssuanceEntity> ofKey = tenant.run(scope -> issuances.ofKey(accountId, key, clock.instant()));
+            boolean newerStays = ofKey.stream().anyMatch(row -> row.issuedAt.isAfter(last));
+            accountService.revoke(why, accountId, key, reason, newerStays ? last : null);
+            ofKey.stream().filter(row -> !row.issuedAt.isAfter(last)).forEach(row -> voided.add(row.id));
+        });
         return tenant.run(scope -> {
-            for (IssuanceEntity one : going) {
-                IssuanceEntity row = issuances.get(scope, one.id);
+            for (String id : voided) {
+                IssuanceEntity row = issuances.get(scope, id);
                 row.state = "revoked";
                 row.revokedAt = clock.instant();
                 due.remove(KIND, row.id);
             }
-            return going.size();
+            return voided.size();
         });
-    }
-
-    /** Null for now; else just before a newer JWT of the key that stays. */
-    private Instant until(String accountId, String userPublicKey, Instant last, Set<String> leaving) {
-        return issuances.ofKey(accountId, userPublicKey, clock.instant()).stream()
-                .filter(row -> !leaving.contains(row.id) && !row.issuedAt.isBefore(last))
-                .map(row -> row.issuedAt.minusSeconds(1))
-                .min(Comparator.naturalOrder())
-                .map(before -> before.isBefore(last) ? before : last)
-                .orElse(null);
     }
 
     /** Has these revoked after the overlap; in its caller's transaction. */

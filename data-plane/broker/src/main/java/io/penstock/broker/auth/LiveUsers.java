@@ -8,7 +8,6 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
 import io.penstock.broker.auth.login.Rechecks;
-import io.penstock.broker.auth.tenant.TenantClaims;
 import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
@@ -145,19 +144,23 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         AccountClaims claims = account.claims();
         UserClaims user = grant == null ? tokens.cached(identity.jwt()) : grant.user();
         return !claims.maySignUsers(user == null ? identity.issuerKey() : user.issuer())
-                || isSurelyRevoked(connection, claims)
-                || (user != null
-                        && claims.isRevoked(user.subject(), user.registered().issuedAt()));
+                || isRevoked(connection, user, claims);
     }
 
-    /** Whether a tenant-signed user is revoked whatever its {@code iat}, which is known only for cached JWTs. */
-    private static boolean isSurelyRevoked(Connection connection, AccountClaims account) {
+    /** @param user null if its JWT is not cached; a tenant's is then taken to be dated as far ahead as it may be */
+    private static boolean isRevoked(Connection connection, UserClaims user, AccountClaims account) {
         Identity identity = connection.identity();
-        String key = identity.grant() == null
-                ? identity.user()
-                : identity.grant().user().subject();
-        long latestIat = connection.started().plus(TenantClaims.MAX_CLOCK_LEAD).getEpochSecond();
-        return identity.tenantSigned() && (account.revocations().containsKey(key) || account.isRevoked(key, latestIat));
+        String key = user == null ? identity.user() : user.subject();
+        if (identity.tenantSigned() && account.revocations().containsKey(key)) {
+            return true;
+        }
+        if (user != null) {
+            return account.isRevoked(key, user.registered().issuedAt());
+        }
+        return identity.tenantSigned()
+                && account.isRevoked(
+                        key,
+                        connection.started().plus(TenantKeys.MAX_CLOCK_LEAD).getEpochSecond());
     }
 
     private LoadedAccount accountOf(Connection connection) {

@@ -5,6 +5,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
 import io.penstock.broker.LoginMethod;
+import io.penstock.broker.auth.tenant.TenantClaims;
 import io.penstock.broker.callout.CalloutException;
 import io.penstock.broker.callout.CalloutService;
 import io.penstock.broker.callout.Callouts;
@@ -122,7 +123,8 @@ final class OperatorCallout {
                 String name = login.request().userMayBeSecret(login.connection().type())
                         ? grant.user().subject()
                         : login.user();
-                return admit(grant, target, name, login.connection(), clock.instant());
+                Identity.Grant dated = grant.withUser(TenantClaims.datedAfterRevocation(grant.user(), target.claims()));
+                return admit(dated, target, name, login.connection(), clock.instant());
             } catch (RefusedException e) {
                 AuthResult.KnownUser user = failure == null
                         ? new AuthResult.KnownUser(

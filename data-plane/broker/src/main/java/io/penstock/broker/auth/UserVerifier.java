@@ -92,9 +92,6 @@ final class UserVerifier {
                 || (tenantSigned && issuer.revocations().containsKey(claims.subject()))) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
         }
-        if (tenantSigned) {
-            account.latestTenantIat().accumulateAndGet(claims.registered().issuedAt(), Math::max);
-        }
         String here = region.get();
         if (here != null
                 && !isManagement(claims, issuer)

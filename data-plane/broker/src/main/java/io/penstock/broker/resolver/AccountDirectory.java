@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -337,8 +336,7 @@ public final class AccountDirectory {
         boolean first = !loaded.containsKey(key);
 
         Account account = registry.getOrCreate(key);
-        AtomicLong latestTenantIat = first ? new AtomicLong() : loaded.get(key).latestTenantIat();
-        LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant(), latestTenantIat);
+        LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
         // Before anything can be bound to the account by the new claims, its limits must stand.
         account.setPublicName(claims.registered().name());
         account.setManaged(!account.isSystem() && ClaimsToAccount.isManaged(claims));

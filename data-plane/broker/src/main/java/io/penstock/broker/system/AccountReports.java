@@ -218,9 +218,6 @@ public final class AccountReports {
             ArrayNode tags = detail.putArray("tags");
             loaded.claims().tags().forEach(tags::add);
         }
-        if (loaded.latestTenantIat().get() > 0) {
-            detail.put("latest_tenant_iat", loaded.latestTenantIat().get());
-        }
         if (!loaded.claims().revocations().isEmpty()) {
             ObjectNode revoked = detail.putObject("revoked_user");
             loaded.claims()

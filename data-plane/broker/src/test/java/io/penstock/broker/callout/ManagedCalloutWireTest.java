@@ -13,6 +13,7 @@ import io.penstock.claims.AccountLimits;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.Permissions;
+import io.penstock.claims.TenantKeys;
 import io.penstock.testkit.FreePorts;
 import io.penstock.testkit.ServerProcess;
 import io.penstock.testkit.mqtt.Connect;
@@ -48,6 +49,7 @@ class ManagedCalloutWireTest {
     private final TestingOperator operator = new TestingOperator();
     private final TestingTenant tenant = new TestingTenant();
     private final TestingTenant silent = new TestingTenant();
+    private final TestingTenant former = new TestingTenant();
     private final ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<Integer> ports = FreePorts.take(8);
     private final int webSocketPort = ports.get(5);
@@ -92,6 +94,9 @@ class ManagedCalloutWireTest {
                         AccountClaims.builder(system, "SYS"),
                         tenant.homeClaims(),
                         tenant.targetClaims("penstock-region-local").limits(limits),
+                        former.targetClaims()
+                                .tags(List.of(TenantKeys.FORMER_TAG, "penstock-region-local"))
+                                .limits(limits),
                         silent.homeClaims())
                 .map(AccountClaimsBuilder::build)
                 .map(claims -> claims.subject() + ": " + operator.sign(claims, 1))
@@ -244,6 +249,18 @@ class ManagedCalloutWireTest {
             assertThat(drain.handshake(session.login("any", owner)).reason()).isZero();
             assertThat(drain.receive().payload()).isEqualTo("kept");
         }
+    }
+
+    @Test
+    void sessionsStayReservedAfterTheLastKeyIsGone() {
+        String device = user(former.sentinelUser, former.target, null, TestingTenant.BEARER);
+        Map.of("~ann~phone", 0x85, "phone", 0).forEach((id, reason) -> {
+            try (MqttWireClient client = MqttWireClient.open(mqttPort, MqttWireClient.V5)) {
+                assertThat(client.handshake(Connect.of(MqttWireClient.V5, id).login("any", device))
+                                .reason())
+                        .isEqualTo(reason);
+            }
+        });
     }
 
     private int admitNameless(MqttWireClient client, Connect connect) throws Exception {

@@ -215,7 +215,21 @@ class ManagedLoginsTest {
     }
 
     @Test
-    void aRevocationAtTheReportedIatEndsAJwtThatIsDatedAheadAndNoLaterOne() throws Exception {
+    void aCalloutAdmitsUsersRightAfterARevocationThatIsDatedAhead() throws Exception {
+        long second = now() + 100;
+        TestingWire before = admitted();
+        push(tenant.targetClaims().revocations(Map.of("*", second)));
+        assertThat(before.next()).contains("Revoked");
+
+        TestingWire after = admitted();
+        push(tenant.targetClaims().revocations(Map.of("*", second)));
+        after.flush();
+        push(tenant.targetClaims().revocations(Map.of("*", second + 1)));
+        assertThat(after.next()).contains("Revoked");
+    }
+
+    @Test
+    void aRevocationEndsAJwtThatIsDatedAheadAndNoLaterOne() throws Exception {
         long second = now() + 50;
         UserClaims eve = eve(tenant.target.publicKey(), BEARER);
         String ahead = JwtEncoder.encode(eve, tenant.targetKey, second);
@@ -224,10 +238,6 @@ class ManagedLoginsTest {
 
         push(tenant.targetClaims().revocations(Map.of("*", second)));
 
-        assertThat(kept(OPERATOR.dialSystem(node.port()))
-                        .request("$SYS.REQ.ACCOUNT." + tenant.target.publicKey() + ".INFO", "")
-                        .payload())
-                .contains("\"latest_tenant_iat\":" + second);
         assertThat(client.next()).contains("Revoked");
         assertThat(kept(dial(node.port(), ahead, tenant.sentinelUser)).next()).isEqualTo(VIOLATION);
         TestingWire later =

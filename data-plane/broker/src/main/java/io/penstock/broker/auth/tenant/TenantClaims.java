@@ -4,9 +4,9 @@ import io.penstock.broker.Management;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.Permissions;
 import io.penstock.claims.Registered;
+import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +29,6 @@ public final class TenantClaims {
     /** The text of {@code aud}, {@code jti} and unknown fields together. */
     public static final int MAX_OTHER_CHARS = 1024;
 
-    /** How far the signer's clock may be ahead. */
-    public static final Duration MAX_CLOCK_LEAD = Duration.ofMinutes(1);
-
     private static final Pattern CONNECTOR = Pattern.compile(Management.CONNECTOR_NAME);
 
     private TenantClaims() {}
@@ -39,6 +36,27 @@ public final class TenantClaims {
     /** Why the user is refused, worded to follow "user KEY". */
     public static Optional<String> fault(UserClaims user, AccountClaims account, Instant now) {
         return Optional.ofNullable(sizeFault(user)).or(() -> Optional.ofNullable(identityFault(user, account, now)));
+    }
+
+    /** A revocation of all users is dated ahead. A callout's answer to a login that came after it is new, whatever its {@code iat}. */
+    public static UserClaims datedAfterRevocation(UserClaims user, AccountClaims account) {
+        long first = firstValidSecond(account);
+        Registered old = user.registered();
+        return TenantKeys.isTenantHeld(account, user.issuer()) && old.issuedAt() < first
+                ? user.withRegistered(new Registered(
+                        old.audience(),
+                        old.expiresAt(),
+                        old.id(),
+                        first,
+                        old.issuer(),
+                        old.name(),
+                        old.notBefore(),
+                        old.subject()))
+                : user;
+    }
+
+    private static long firstValidSecond(AccountClaims account) {
+        return account.revocations().getOrDefault("*", -1L) + 1;
     }
 
     private static String sizeFault(UserClaims user) {
@@ -82,7 +100,8 @@ public final class TenantClaims {
         if (account.authorization().authUsers().contains(user.subject())) {
             return "has the key of the auth callout's service";
         }
-        return user.registered().issuedAt() > now.plus(MAX_CLOCK_LEAD).getEpochSecond()
+        long latest = Math.max(now.plus(TenantKeys.MAX_CLOCK_LEAD).getEpochSecond(), firstValidSecond(account));
+        return user.registered().issuedAt() > latest
                 ? "was issued in the future; check the signer's clock, and that iat is in seconds"
                 : null;
     }
