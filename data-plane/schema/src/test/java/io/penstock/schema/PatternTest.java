@@ -164,4 +164,10 @@ class PatternTest {
                 .isFalse();
         assertThatThrownBy(() -> compile("\\p{Script=Elvish}")).hasMessageContaining("Elvish");
     }
+
+    @ParameterizedTest
+    @CsvSource({"\\p{scx=Hira}", "[a\\P{Script_Extensions=Hira}]"})
+    void refusesScriptExtensionsByName(String source) {
+        assertThatThrownBy(() -> compile(source)).hasMessageContaining("Script_Extensions; use Script=Hira");
+    }
 }

@@ -50,6 +50,10 @@ final class UnicodeProperties {
         String category = CATEGORIES.get(value);
         return switch (name.substring(0, equals + 1)) {
             case "Script=", "sc=" -> script(value);
+            // Neither the JDK nor RE2 has this table.
+            case "Script_Extensions=", "scx=" ->
+                throw new IllegalArgumentException("a pattern cannot have Script_Extensions; use Script=" + value
+                        + " and list the shared characters");
             case "General_Category=", "gc=" -> category == null ? null : "\\p{" + category + "}";
             case "" -> {
                 boolean inRe2 = value.equals(category) && !value.equals("LC") && !value.equals("Cn");
