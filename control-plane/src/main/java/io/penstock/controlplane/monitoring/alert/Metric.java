@@ -77,9 +77,7 @@ enum Metric {
             case CONSUMER_LAG_SECONDS ->
                 consumer(sample, target).flatMap(ConsumerSample::lag).map(lag -> new Reading(lag.toSeconds(), 0));
             case CONSUMER_ACK_PENDING ->
-                consumer(sample, target)
-                        .map(one -> new Reading(
-                                one.info().numAckPending(), one.info().maxAckPending()));
+                consumer(sample, target).map(one -> new Reading(one.info().numAckPending(), ackWindow(sample, one)));
             case CONSUMER_REDELIVERED ->
                 consumer(sample, target).map(one -> new Reading(one.info().numRedelivered(), 0));
         };
@@ -91,6 +89,18 @@ enum Metric {
             case CONSUMER_LAG_SECONDS -> value == 0 ? "0 s" : Figures.span(Duration.ofSeconds(value));
             default -> Figures.count(value);
         };
+    }
+
+    /** The consumer's {@code max_ack_pending}, or the account's if that is lower. */
+    private static long ackWindow(SampleIndex sample, ConsumerSample consumer) {
+        JsonNode usage = sample.sample().usage();
+        long ofAccount = sample.stream(consumer.stream())
+                .map(stream -> usage.path("tiers").get("R" + stream.info().replicas()))
+                .orElse(usage)
+                .at("/limits/max_ack_pending")
+                .asLong();
+        long declared = consumer.info().maxAckPending();
+        return ofAccount > 0 ? Math.min(declared, ofAccount) : declared;
     }
 
     /** With tiers, the limit is the total at which the account would be as full as its fullest tier is. */

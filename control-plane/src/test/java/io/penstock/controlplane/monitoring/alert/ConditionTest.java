@@ -18,6 +18,8 @@ import io.penstock.controlplane.testing.SampleOf;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a threshold says of a sample. */
 class ConditionTest {
@@ -146,5 +148,14 @@ class ConditionTest {
 
     private static Condition.State state(Condition condition, Target target, Sample sample) {
         return condition.state(new Condition.Subject(condition.metric().code(), target), seen(sample));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limits:{max_ack_pending:100}", "tiers:{R3:{limits:{max_ack_pending:100}}}"})
+    void theAccountsLowerAckWindowIsTheLimit(String usage) {
+        var streams = List.of(stream("", "", consumer("num_ack_pending:90", "")));
+        Sample sample = new Sample("acct", SampleOf.START, streams, true, 1, SampleOf.json(usage), Optional.empty());
+        var rule = new Condition(List.of(), Metric.CONSUMER_ACK_PENDING, null, null, false, null, 80, "0s");
+        assertThat(state(rule, CONSUMER, sample).toString()).contains("90 % of the limit");
     }
 }
