@@ -11,6 +11,7 @@ import io.penstock.broker.ratelimit.AccountRateLimiter;
 import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * A tenant: it owns its interest graph, its connections and its limits. Nothing that is published in one account can
@@ -32,6 +33,9 @@ public interface Account {
 
     /** New limits; the newest connections over the limit are closed, changed payload limits are announced. */
     void updateLimits(AccountLimits limits);
+
+    /** Notes the subjects that the account exports, in wire bytes. */
+    void updateExportedSubjects(List<String> subjects);
 
     /** Puts a restriction into force for the tenant's connections, or lifts it. */
     void restrict(Restriction restriction);

@@ -408,4 +408,21 @@ class RegionsTest {
         west.ok("STREAM.DELETE.S", "");
         assertThat(memory.bytes()).isEqualTo(before);
     }
+
+    @Test
+    void aChangeToInterestKeepsWhatAMirrorInAnAbsentRegionLacks() {
+        east.stream("S", "'subjects':['s']");
+        west.stream("M", "'mirror':{'name':'S'}");
+        regions.run(5 * SECOND);
+        regions.cut(westRegion);
+        regions.run(60 * SECOND);
+        eastRegion.restart();
+        regions.run(60 * SECOND);
+        east.json("s", "missed");
+        east.ok("STREAM.UPDATE.S", config("S", "'subjects':['s'],'retention':'interest'"));
+        regions.heal();
+        regions.run(60 * SECOND);
+        assertThat(west.messages("M")).isOne();
+        assertThat(east.messages("S")).isZero();
+    }
 }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The origin's side of mirrors and sources. */
 class SourcingConsumerTest {
@@ -187,5 +189,51 @@ class SourcingConsumerTest {
         node.loop.runAll();
         assertThat(storedAtAnswer).containsExactly(100L);
         assertThat(node.log.appliedIndex() - before).isEqualTo(4);
+    }
+
+    private static String metadata(String fields) {
+        return (",'metadata':{" + fields + "}").replace('\'', '"');
+    }
+
+    private void changeToInterest() {
+        assertThat(error(node.update("S", "'subjects':['s.>'],'max_consumers':1,'retention':'interest'")))
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'_nats.mirror.acc':'B'", "'_nats.src.acc':'A','_nats.src.domain':'edge'"})
+    void aChangeToInterestKeepsWhatAnAbsentCopyOfAnotherAccountOrDomainLacks(String copy) {
+        fill("limits", 1);
+        mirror("to.a", metadata(copy));
+        node.loop.advance(60 * SECOND);
+        mirror("to.b", metadata(copy) + ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":2");
+        node.loop.advance(60 * SECOND);
+        assertThat(node.stream("S").machine().consumers()).hasSize(1);
+        node.crash();
+        node.loop.advance(60 * SECOND);
+        node.publish("s.a", "missed");
+        changeToInterest();
+        assertThat(error(TestingNode.json(mirror("to.c", metadata(copy))))).isZero();
+        assertThat(node.inbox("to.c").take().payload()).isEqualTo("missed");
+    }
+
+    @Test
+    void keepsNothingForADeletedCopy() {
+        fill("limits", 1);
+        mirror("to.a", metadata("'_nats.mirror.acc':'B'"));
+        node.api("CONSUMER.DELETE.S.JS_MIRROR_x", "");
+        changeToInterest();
+        assertThat(stored()).isZero();
+    }
+
+    @Test
+    void anAbsentCopyGivesWayAtTheBound() {
+        fill("limits", 1);
+        String request = MIRROR.formatted("to.a", metadata("'_nats.mirror.acc':'B'"));
+        IntStream.range(0, 64).forEach(i -> node.api("CONSUMER.CREATE.S", request.replace("_x", "_" + i)));
+        node.loop.advance(60 * SECOND);
+        assertThat(error(node.api("CONSUMER.CREATE.S", request))).isEqualTo(10026);
+        assertThat(error(node.api("CONSUMER.CREATE.S", request))).isZero();
+        assertThat(node.stream("S").machine().consumers()).hasSize(64);
     }
 }

@@ -55,6 +55,7 @@ class MirrorsWireTest {
                     exports: [
                       {service: "$JS.API.CONSUMER.>", accounts: [B]}
                       {service: "$JS.FC.>", accounts: [B]}
+                      {service: "$JS.API.CONSUMER.SHARED.OFFERED.t.>", accounts: [C]}
                       {stream: "to.b.>", accounts: [B]}
                       {stream: "$JS.M.>", accounts: [B]}
                     ]
@@ -266,5 +267,15 @@ class MirrorsWireTest {
         return new TestingCli("--timeout=60s", "--server=nats://a:a@127.0.0.1:" + node.port("nats"))
                 .run(0, arguments.split(" "))
                 .strip();
+    }
+
+    @Test
+    void aSharedStreamCannotChangeToInterest() throws Exception {
+        a.stream("OFFERED", "'subjects':['OFFERED']");
+        a.stream("OFFER", "'subjects':['OFFER']");
+        assertThat(a.ask("STREAM.UPDATE.OFFERED", "{'name':'OFFERED','retention':'interest'}")
+                        .toString())
+                .contains("revoke its shares");
+        a.require("STREAM.UPDATE.OFFER", "{'name':'OFFER','retention':'interest'}");
     }
 }

@@ -42,6 +42,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public boolean exportsBelow(String prefix) {
+        return account.exportedSubjects().stream().anyMatch(subject -> subject.startsWith(prefix));
+    }
+
+    @Override
     public long maxConnections() {
         return account.limits().maxConnections();
     }

@@ -60,6 +60,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
     private volatile boolean managed;
+    private volatile List<String> exportedSubjects = List.of();
     private volatile boolean tenantKeys;
     private volatile TraceSampling traceSampling;
     private volatile SubjectMappings mappings;
@@ -307,6 +308,15 @@ public final class LocalAccount implements RoutingAccount {
 
     void setSystem(boolean isSystem) {
         system = isSystem;
+    }
+
+    @Override
+    public void updateExportedSubjects(List<String> subjects) {
+        exportedSubjects = subjects;
+    }
+
+    List<String> exportedSubjects() {
+        return exportedSubjects;
     }
 
     @Override

@@ -13,6 +13,11 @@ public interface InternalClient {
     /** Account this client is bound to. */
     String account();
 
+    /** Whether the subject of one of the account's exports begins with these wire bytes. */
+    default boolean exportsBelow(String prefix) {
+        return false;
+    }
+
     /** The account's limit of connections, or -1 for none. */
     default long maxConnections() {
         return -1;

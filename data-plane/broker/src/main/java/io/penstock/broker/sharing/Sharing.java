@@ -66,6 +66,11 @@ public final class Sharing {
     /** Replaces all that an account shares; imports that stay the same are not disturbed. */
     public synchronized void declare(String account, SharingSpec spec) {
         specs.put(account, spec);
+        Account owner = registry.find(account);
+        if (owner != null) {
+            owner.updateExportedSubjects(
+                    spec.exports().stream().map(ExportSpec::subject).toList());
+        }
         List<Entry> before = new ArrayList<>(imports.getOrDefault(account, List.of()));
         List<Entry> after = new ArrayList<>();
         for (ImportSpec wanted : spec.imports()) {

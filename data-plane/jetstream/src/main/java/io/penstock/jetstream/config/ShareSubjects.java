@@ -10,6 +10,11 @@ public final class ShareSubjects {
 
     private ShareSubjects() {}
 
+    /** What the exported requests of a stream's shares begin with. */
+    public static String requestPrefix(String stream) {
+        return "$JS.API.CONSUMER.SHARED." + stream + ".";
+    }
+
     public static String deliverPrefix(String share) {
         return PREFIX + share + DELIVER;
     }

@@ -14,9 +14,12 @@ import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Prepares the consumers of mirrors and sources for a stream's change from limits to another retention. */
@@ -26,25 +29,62 @@ final class CopyConsumers {
 
     private static final long HEARTBEAT_NANOS = 1_000_000_000L;
 
+    /** Bounds the search for one copy's consumers. It has several only just after it has connected again. */
+    private static final int MAX_PER_COPY = 64;
+
     private CopyConsumers() {}
+
+    private static boolean feedsCopy(ConsumerState consumer) {
+        ConsumerConfig config = consumer.config();
+        return config.direct()
+                && config.sourcing()
+                && !ConsumerRules.isPooled(config)
+                && !ConsumerRules.feedsFailover(config)
+                && consumer.name().lastIndexOf('-') > 0;
+    }
+
+    private static String durableName(ConsumerState consumer) {
+        return consumer.name().substring(0, consumer.name().lastIndexOf('-'));
+    }
+
+    private static boolean feedsExternalCopy(ConsumerContext context, ConsumerState consumer) {
+        Map<String, String> metadata = consumer.config().metadata();
+        return feedsCopy(consumer)
+                && Stream.of("_nats.mirror.", "_nats.src.")
+                        .filter(key -> metadata.containsKey(key + "acc"))
+                        .anyMatch(key -> !metadata.get(key + "acc")
+                                        .equals(context.account().name())
+                                || !metadata.getOrDefault(key + "domain", "")
+                                        .equals(context.group().options().domain()));
+    }
+
+    /** The consumers of the copy in another account or domain that asks for this name. */
+    static List<ConsumerState> ofExternalCopy(ConsumerContext context, String name) {
+        return context.machine().consumerTable().after(name + "-", MAX_PER_COPY).stream()
+                .filter(consumer -> feedsExternalCopy(context, consumer)
+                        && durableName(consumer).equals(name))
+                .toList();
+    }
+
+    /** Whether this is the newest consumer of a copy in another account or domain. The origin has no other record of that copy. */
+    static boolean isOnlyRecord(ConsumerContext context, ConsumerState consumer) {
+        return context.machine().config().retention() == RetentionPolicy.LIMITS
+                && feedsExternalCopy(context, consumer)
+                && ofExternalCopy(context, durableName(consumer)).stream()
+                        .noneMatch(other -> other.id() > consumer.id());
+    }
 
     /**
      * Replaces each consumer without acknowledgements by the durable one that its copy asks for next. Nobody knows what the
      * copy has stored, so the durable consumer begins where the other began, and the copy drops the repeats.
      */
     static void makeDurable(ConsumerContext context) {
-        for (ConsumerState consumer : List.copyOf(context.machine().consumers())) {
-            ConsumerConfig config = consumer.config();
-            int suffix = consumer.name().lastIndexOf('-');
-            if (!config.direct()
-                    || !config.sourcing()
-                    || ConsumerRules.isPooled(config)
-                    || ConsumerRules.feedsFailover(config)
-                    || suffix <= 0) {
-                continue;
-            }
-            String name = consumer.name().substring(0, suffix);
-            create(context, durable(config, name));
+        List<ConsumerState> newestFirst = context.machine().consumers().stream()
+                .filter(CopyConsumers::feedsCopy)
+                .sorted(Comparator.comparingInt(ConsumerState::id).reversed())
+                .toList();
+        for (ConsumerState consumer : newestFirst) {
+            create(context, durable(consumer.config(), durableName(consumer)));
             byte[] delete = new ByteWriter(32).text(consumer.name()).toBytes();
             DeferredCleanup.propose(context.group(), context.machine(), RecordType.CONSUMER_DELETE, delete, _ -> {});
         }
@@ -64,11 +104,17 @@ final class CopyConsumers {
                 .forEach(copy -> {
                     for (Source source : Source.allOf(copy).values()) {
                         StreamSource from = source.config();
-                        if (origins.contains(from.name()) && from.external() == null && from.consumer() == null) {
+                        if (origins.contains(from.name()) && isInDomain(context, from) && from.consumer() == null) {
                             create(context, missing(context, copy, source));
                         }
                     }
                 });
+    }
+
+    private static boolean isInDomain(ConsumerContext context, StreamSource from) {
+        return from.external() == null
+                || List.of("", "$JS." + context.group().options().domain() + ".API")
+                        .contains(from.external().api());
     }
 
     private static ConsumerConfig missing(ConsumerContext context, StreamConfig copy, Source source) {

@@ -24,6 +24,8 @@ final class InactivityTimers {
     private static final long LONGEST_WAIT = 86_400_000_000_000L;
 
     private static final long WORK_CHECK_NANOS = 1_000_000_000L;
+    private static final long COPY_CHECK_NANOS = 10_000_000_000L;
+
     private static final int BYTES = 160;
 
     /** How long a reader must be unused before it gives way. A client may subscribe after it has created a consumer. */
@@ -71,6 +73,9 @@ final class InactivityTimers {
 
     /** Evicted consumers whose deletion is not applied yet. */
     private final Set<String> evicted = new HashSet<>();
+
+    /** Expired consumers that stay as the record of an absent copy, the longest absent first. */
+    private final SequencedSet<String> absentCopies = new LinkedHashSet<>();
 
     InactivityTimers(ConsumerContext context, ActiveConsumers active) {
         this.context = context;
@@ -123,6 +128,20 @@ final class InactivityTimers {
         return !evicted.isEmpty();
     }
 
+    /** Frees the place of the copy that has been absent longest. */
+    void evictAbsentCopy() {
+        if (!absentCopies.isEmpty()) {
+            expire(absentCopies.removeFirst());
+        }
+    }
+
+    void expire(String name) {
+        Countdown countdown = countdowns.get(name);
+        if (countdown != null) {
+            delete(countdown);
+        }
+    }
+
     private boolean isAbandoned(Countdown countdown) {
         long now = context.loop().steady();
         long unused = now - usedUntil(countdown, now);
@@ -166,12 +185,14 @@ final class InactivityTimers {
     void remove(String name) {
         countdowns.remove(name);
         readers.remove(name);
+        absentCopies.remove(name);
         evicted.remove(name);
     }
 
     void clear() {
         countdowns.clear();
         readers.clear();
+        absentCopies.clear();
         evicted.clear();
     }
 
@@ -196,6 +217,12 @@ final class InactivityTimers {
         if (left <= 0 && leader != null && leader.live().hasDeadLetterWork()) {
             // Its dead letters and redriven messages would go with it.
             left = Math.max(config.inactiveThreshold(), WORK_CHECK_NANOS);
+        }
+        if (left <= 0 && CopyConsumers.isOnlyRecord(context, context.machine().consumer(countdown.name))) {
+            absentCopies.add(countdown.name);
+            left = COPY_CHECK_NANOS;
+        } else {
+            absentCopies.remove(countdown.name);
         }
         if (left > 0) {
             schedule(countdown, left);

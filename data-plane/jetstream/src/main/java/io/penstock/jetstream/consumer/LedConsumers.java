@@ -160,6 +160,19 @@ public final class LedConsumers implements StreamEvents {
         return inactivity.evict();
     }
 
+    public void evictAbsentCopy() {
+        inactivity.evictAbsentCopy();
+    }
+
+    /**
+     * Forgets the copy in another account or domain that asks for a consumer of this name, if there is one.
+     *
+     * @param check throws if the caller may not delete a consumer
+     */
+    public void forgetCopy(String name, Consumer<ConsumerState> check) {
+        CopyConsumers.ofExternalCopy(context, name).forEach(check.andThen(one -> inactivity.expire(one.name())));
+    }
+
     /** How many evicted consumers the stream still shows. */
     public int evicted() {
         return inactivity.evicted();

@@ -166,7 +166,7 @@ public final class SourceLinks implements StreamFeature {
         deletions.forEach(this::deleteConsumer);
     }
 
-    /** A single attempt, as in nats-server. Only a work-queue or interest stream has a consumer of this name. */
+    /** A single attempt, as in nats-server. An origin with limits retention only forgets the copy. */
     private void deleteConsumer(String subject) {
         if (failedOver) {
             return;

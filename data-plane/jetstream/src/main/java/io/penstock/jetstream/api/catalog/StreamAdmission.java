@@ -10,17 +10,20 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
+import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
@@ -135,7 +138,22 @@ public final class StreamAdmission {
         }
         StreamConfig wanted = AccountPolicy.update(call, before, ManagedFields.keep(before, asked));
         ArchiveChecks.check(call.account(), wanted, before);
-        return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
+        StreamConfig checked = rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
+        if (before.retention() == RetentionPolicy.LIMITS
+                && checked.retention() == RetentionPolicy.INTEREST
+                && !Failover.isMirror(before)
+                && isShared(call.account(), before)) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "a shared stream needs limits retention; revoke its shares first");
+        }
+        return checked;
+    }
+
+    /** The mirrors of a share acknowledge nothing, so an interest stream would delete what they lack. */
+    private static boolean isShared(HostedAccount account, StreamConfig config) {
+        return Failover.names(config).stream()
+                .map(name -> ShareSubjects.requestPrefix(Subjects.fromUtf8(name)))
+                .anyMatch(account.context().client()::exportsBelow);
     }
 
     /** An update of a stream that does not exist is told of a fault in its configuration first, as by nats-server. */

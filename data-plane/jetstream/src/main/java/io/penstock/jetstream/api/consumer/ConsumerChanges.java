@@ -295,7 +295,7 @@ public final class ConsumerChanges {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
         }
-        Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream.machine(), limit);
+        Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, limit);
         Consumer<AccountQuotas.Hold> granted = hold -> {
             put(call, stream, id, config, body, hold);
             stream.group().afterPending(account.name(), arrived);
@@ -487,6 +487,8 @@ public final class ConsumerChanges {
     public void delete(ApiCall call, String streamName, String name) {
         Calls.expectEmpty(call);
         StreamLeader stream = Calls.stream(call, streamName);
+        stream.ledConsumers()
+                .forgetCopy(name, one -> BucketReaders.checkExisting(call, streamName, one.name(), one.config()));
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         BucketReaders.checkExisting(call, streamName, name, config);
         byte[] body = new ByteWriter(32).text(name).toBytes();

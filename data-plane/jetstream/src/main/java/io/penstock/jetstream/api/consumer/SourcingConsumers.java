@@ -110,9 +110,14 @@ public final class SourcingConsumers {
      * @param limit the stream's limit of consumers, 0 for none
      * @return to be run when the record has its outcome
      */
-    Runnable admit(StreamMachine stream, int limit) {
+    Runnable admit(StreamLeader leader, int limit) {
+        StreamMachine stream = leader.machine();
 
         int there = stream.consumerTable().size() - stream.consumerTable().limited();
+        if (there >= places(limit)) {
+            // This request is refused, and the copy's next one finds room.
+            leader.ledConsumers().evictAbsentCopy();
+        }
         checkPlace(there + coming.getOrDefault(stream, 0), limit);
         coming.merge(stream, 1, Integer::sum);
         return () -> coming.computeIfPresent(stream, (_, count) -> count == 1 ? null : count - 1);
@@ -124,7 +129,7 @@ public final class SourcingConsumers {
      * @param limit the stream's limit of consumers, 0 for none
      */
     public static void checkPlace(int there, int limit) {
-        long places = limit == 0 ? MOST_PLACES : Math.clamp(2L * limit, LEAST_PLACES, MOST_PLACES);
+        long places = places(limit);
         if (there >= places) {
             ApiError error = JsError.MAXIMUM_CONSUMERS_LIMIT.of();
             throw new JsException(new ApiError(
@@ -132,6 +137,10 @@ public final class SourcingConsumers {
                     error.errCode(),
                     error.description() + ": a stream may have " + places + " direct and sourcing consumers"));
         }
+    }
+
+    private static long places(int limit) {
+        return limit == 0 ? MOST_PLACES : Math.clamp(2L * limit, LEAST_PLACES, MOST_PLACES);
     }
 
     /** Whether a mirror or source sent the request. */
