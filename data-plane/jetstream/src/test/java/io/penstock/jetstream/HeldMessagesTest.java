@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.hold.HoldTable;
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.jetstream.TestingNode.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,8 +131,81 @@ class HeldMessagesTest {
         configure("1h", maxDeliver);
         for (int i = 0; i < deliveries; i++) {
             Message message = worker.next();
-            answer(message, mark(message).nak(false));
+            answer(message, mark(message).nak(Stage.PREFETCHED));
         }
         assertThat(node.payloads("DEAD")).containsExactly("1");
+    }
+
+    @Test
+    void aMessageThatReachedNoWorkerKeepsItsOnlyDelivery() {
+        configure("1h", 1);
+        Message lost = worker.next();
+        answer(lost, mark(lost).nak(Stage.UNSENT));
+        crashWith(List.of(worker.next()));
+        assertThat(node.payloads("DEAD")).containsExactly("1");
+    }
+
+    @Test
+    void onlyTheJobInWhichAWorkerHangsBecomesADeadLetter() {
+        configure("1s", 2);
+        List.of("2", "3", "4").forEach(job -> node.publish("s.a", job));
+        HoldTable hung = new HoldTable();
+        for (int round = 0; round < 5; round++) {
+            worker.fetch(9).forEach(message -> hung.add("1", mark(message), node.loop.steady()));
+            node.loop.advance(SECOND);
+            hung.takeDue(node.loop.steady(), 9)
+                    .forEach(ack -> node.send(ack.subject(), null, new String(ack.body(), UTF_8)));
+            node.loop.advance(SECOND / 5);
+        }
+        assertThat(node.payloads("DEAD")).containsExactly("1");
+        assertThat(Stream.generate(() -> worker.answerAll("+ACK")).limit(3).flatMap(List::stream))
+                .containsExactlyInAnyOrder("2", "3", "4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewLeaderRepeatsALastDeliveryOfUnknownOutcomeOnce(boolean oldLeaderHeard) {
+        configure("1h", 2);
+        crashWith(worker.fetch(1));
+        Message last = worker.next();
+        if (oldLeaderHeard) {
+            answer(last, mark(last).nak(Stage.PREFETCHED));
+        }
+        node.crash();
+        node.loop.advance(60 * SECOND);
+        assertThat(worker.fetch(1)).hasSize(1);
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("DEAD")).containsExactly("1");
+    }
+
+    private TestingNode.Inbox pushWithoutGroup() {
+        worker.put(Stored.json("'deliver_subject':'to','metadata':{'penstock.hold':'10s'}"));
+        return node.inbox("to");
+    }
+
+    @Test
+    void withoutAGroupOnlyTheLastSubscribersCloseReturnsAJob() {
+        TestingNode.Inbox subscriber = pushWithoutGroup();
+        Message job = subscriber.take();
+        crashWith(List.of(job));
+        node.loop.advance(5 * SECOND);
+        assertThat(subscriber.messages).isEmpty();
+        subscriber.close();
+        crashWith(List.of(job));
+        assertThat(node.inbox("to").messages).hasSize(1);
+    }
+
+    @Test
+    void anOnlookersBoundDoesNotEndTheHoldThatTheWorkerRenewed() {
+        TestingNode.Inbox subscriber = pushWithoutGroup();
+        Message job = subscriber.take();
+        node.loop.advance(8 * SECOND);
+        worker.answer("+WPI", job);
+        answer(job, mark(job).progress(8 * SECOND));
+        node.loop.advance(2 * SECOND);
+        answer(job, mark(job).nak(Stage.BEGUN));
+        assertThat(subscriber.messages).isEmpty();
+        node.loop.advance(8 * SECOND);
+        assertThat(subscriber.messages).hasSize(1);
     }
 }

@@ -20,12 +20,11 @@ import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** One NATS client, from accept to close. The protocol itself is in {@link ClientSession}. */
 public final class ClientConnection extends UserConnection {
-    /** Clients of these languages answer no ping while a job blocks their event loop. */
-    private static final Pattern EVENT_LOOP_CLIENTS = Pattern.compile("python|nats\\.(js|ws|deno)|node|php|rust");
+    /** These clients answer pings on a thread of their own. In others, such as Python's, a job can block the answer. */
+    private static final Set<String> THREADED_CLIENTS = Set.of("go", "java");
 
     public final ClientSession session;
 
@@ -97,9 +96,8 @@ public final class ClientConnection extends UserConnection {
             return;
         }
         publisher.pulled.sendHeartbeats(this);
-        if (EVENT_LOOP_CLIENTS.matcher(String.valueOf(request().language())).lookingAt()) {
-            keepAlive().probeHost();
-        } else {
+        keepAlive().probeHost();
+        if (THREADED_CLIENTS.contains(String.valueOf(request().language())) && !isClosing()) {
             keepAlive().probePeer();
         }
     }

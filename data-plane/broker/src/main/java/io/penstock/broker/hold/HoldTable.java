@@ -1,5 +1,6 @@
 package io.penstock.broker.hold;
 
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,12 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** The messages that one worker holds, and the acks that are due for them. It reads no clock and is not thread-safe. */
 public final class HoldTable {
     /** The heap of an entry with its mark, its strings and its nodes in the collections. */
-    private static final int ENTRY_BYTES = 320;
+    private static final int ENTRY_BYTES = 384;
 
     private static final long MIN_INTERVAL_NANOS = 100_000_000L;
 
@@ -24,6 +27,9 @@ public final class HoldTable {
 
     private static final byte[] PROGRESS = "+WPI".getBytes(StandardCharsets.US_ASCII);
 
+    /** The numbers at the end of an ack subject. The group is the stream sequence. */
+    private static final Pattern ACK_NUMBERS = Pattern.compile("\\.\\d+(\\.\\d+)(?:\\.\\d+){3}$");
+
     /** @param returns whether it gives the message back; otherwise it reports progress */
     public record Ack(HoldMark mark, boolean returns, boolean begun, long ageNanos) {
         public String subject() {
@@ -31,15 +37,29 @@ public final class HoldTable {
         }
 
         public byte[] body() {
-            return returns ? mark.nak(begun) : mark.progress(ageNanos);
+            return returns ? mark.nak(begun ? Stage.BEGUN : Stage.PREFETCHED) : mark.progress(ageNanos);
         }
     }
 
-    /** @param since the delivery, or the worker's own last progress ack */
-    private record Entry(HoldMark mark, String sid, long since, long due) {
-        static Entry of(HoldMark mark, String sid, long since, long now) {
+    /**
+     * @param number rises with each delivery
+     * @param since the delivery, or the worker's own last progress ack
+     * @param returned whether its time is up. It stays for a while, because the worker probably hangs in it
+     */
+    private record Entry(HoldMark mark, String sid, long number, long since, long due, boolean returned) {
+        static Entry of(HoldMark mark, String sid, long number, long since, long now) {
             long interval = Math.max(MIN_INTERVAL_NANOS, mark.waitNanos() / ACKS_PER_WAIT);
-            return new Entry(mark, sid, since, now + Math.min(interval, since + mark.boundNanos() - now));
+            return new Entry(
+                    mark, sid, number, since, now + Math.min(interval, since + mark.boundNanos() - now), false);
+        }
+
+        Entry hungAt(long now) {
+            return new Entry(mark, sid, number, since, now + 2 * mark.boundNanos(), true);
+        }
+
+        /** The same for all deliveries of a message. */
+        String job() {
+            return ACK_NUMBERS.matcher(subject()).replaceFirst("$1");
         }
 
         String subject() {
@@ -49,8 +69,15 @@ public final class HoldTable {
 
     /** The entries of one subscription. */
     private static final class Batch {
+        /** By number, the entries that no answer has overtaken. The worker is at the first. */
+        final TreeMap<Long, Entry> line = new TreeMap<>();
+
         int size;
-        boolean firstReturned;
+
+        boolean hasBegun(Entry entry) {
+            return !line.containsKey(entry.number)
+                    || line.firstEntry().getValue().job().equals(entry.job());
+        }
     }
 
     private final TreeSet<Entry> byDue =
@@ -64,6 +91,7 @@ public final class HoldTable {
     /** The most entries that {@link #bySubject} has had. */
     private int peak;
 
+    private long deliveries;
     private long bytes;
     private boolean abandoned;
 
@@ -76,9 +104,16 @@ public final class HoldTable {
     }
 
     public void add(String sid, HoldMark mark, long now) {
-        remove(mark.ackSubject());
-        put(Entry.of(mark, sid, now, now));
-        bySid.computeIfAbsent(sid, _ -> new Batch()).size++;
+        forget(mark.ackSubject());
+        Batch batch = bySid.computeIfAbsent(sid, _ -> new Batch());
+        Entry entry = Entry.of(mark, sid, ++deliveries, now, now);
+        batch.size++;
+        batch.line.put(entry.number, entry);
+        put(entry);
+        Entry first = batch.line.firstEntry().getValue();
+        if (first.returned && !abandoned) {
+            put(first.hungAt(now));
+        }
         bytes += cost(sid, mark);
         peak = Math.max(peak, size());
     }
@@ -86,8 +121,9 @@ public final class HoldTable {
     /** Restarts a message's bound, because the worker itself has reported progress. */
     public void renew(String subject, long now) {
         Entry entry = bySubject.get(subject);
-        if (entry != null) {
-            put(Entry.of(entry.mark, entry.sid, now, now));
+        if (entry != null && !entry.returned) {
+            reached(entry);
+            put(Entry.of(entry.mark, entry.sid, entry.number, now, now));
         }
     }
 
@@ -97,16 +133,35 @@ public final class HoldTable {
             byDue.remove(before);
         }
         byDue.add(entry);
+        bySid.get(entry.sid).line.replace(entry.number, entry);
     }
 
+    private void reached(Entry entry) {
+        bySid.get(entry.sid).line.headMap(entry.number).clear();
+    }
+
+    /** Removes a message that the worker has answered. */
     public void remove(String subject) {
+        Entry entry = bySubject.get(subject);
+        if (entry != null) {
+            reached(entry);
+            forget(subject);
+        }
+    }
+
+    private void forget(String subject) {
         Entry entry = bySubject.remove(subject);
         if (entry == null) {
             return;
         }
         byDue.remove(entry);
         bytes -= cost(entry.sid, entry.mark);
-        if (--bySid.get(entry.sid).size == 0) {
+        Batch batch = bySid.get(entry.sid);
+        if (!abandoned) {
+            // The line of a worker that is gone stays as the worker left it.
+            batch.line.remove(entry.number);
+        }
+        if (--batch.size == 0) {
             bySid.remove(entry.sid);
         }
         if (size() < peak / 64) {
@@ -126,20 +181,26 @@ public final class HoldTable {
         abandoned = true;
     }
 
-    /** Takes the acks that are due. A returned message leaves the table. */
+    /** Takes the acks that are due. */
     public List<Ack> takeDue(long now, int most) {
         List<Ack> acks = new ArrayList<>();
-        while (acks.size() < most && nextDue(now) <= now) {
+        for (int i = 0; i < most && nextDue(now) <= now; i++) {
             Entry entry = abandoned ? bySubject.firstEntry().getValue() : byDue.first();
             long age = now - entry.since;
             boolean returns = abandoned || age >= entry.mark.boundNanos();
             Batch batch = bySid.get(entry.sid);
-            acks.add(new Ack(entry.mark, returns, !batch.firstReturned, age));
-            batch.firstReturned = abandoned;
-            if (returns) {
-                remove(entry.subject());
+            if (!entry.returned) {
+                acks.add(new Ack(entry.mark, returns, returns && batch.hasBegun(entry), age));
+            }
+            if (!returns) {
+                put(Entry.of(entry.mark, entry.sid, entry.number, entry.since, now));
+            } else if (!abandoned
+                    && !entry.returned
+                    && !batch.line.isEmpty()
+                    && batch.line.firstKey() == entry.number) {
+                put(entry.hungAt(now));
             } else {
-                put(Entry.of(entry.mark, entry.sid, entry.since, now));
+                forget(entry.subject());
             }
         }
         return acks;

@@ -19,14 +19,19 @@ public sealed interface HoldAck {
         }
     }
 
-    /**
-     * The worker is gone, or its time is up.
-     *
-     * @param begun false if the message never reached the worker, or was behind another unanswered one
-     */
-    record Return(long generation, boolean begun) implements HoldAck {
+    /** How far a returned message came. */
+    enum Stage {
+        /** It never reached the worker. */
+        UNSENT,
+        /** It was behind an unanswered one. Only a worker that runs jobs in parallel has begun it. */
+        PREFETCHED,
+        BEGUN
+    }
+
+    /** The worker is gone, or its time is up. */
+    record Return(long generation, Stage stage) implements HoldAck {
         byte[] body() {
-            return ("-HOLD " + generation + " " + begun).getBytes(ISO_8859_1);
+            return ("-HOLD " + generation + " " + stage).getBytes(ISO_8859_1);
         }
     }
 
@@ -39,9 +44,9 @@ public sealed interface HoldAck {
                         Long.parseLong(words[1]), Math.max(0, Long.parseLong(words[2])), Long.parseLong(words[3]));
             }
             return words.length == 3 && words[0].equals("-HOLD")
-                    ? new Return(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]))
+                    ? new Return(Long.parseLong(words[1]), Stage.valueOf(words[2]))
                     : null;
-        } catch (NumberFormatException e) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
     }

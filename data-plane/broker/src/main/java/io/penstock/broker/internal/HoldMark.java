@@ -37,8 +37,8 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos, long 
     }
 
     /** The ack that returns the message. */
-    public byte[] nak(boolean begun) {
-        return generation == 0 ? "-NAK 100ms".getBytes(ISO_8859_1) : new HoldAck.Return(generation, begun).body();
+    public byte[] nak(HoldAck.Stage stage) {
+        return generation == 0 ? "-NAK 100ms".getBytes(ISO_8859_1) : new HoldAck.Return(generation, stage).body();
     }
 
     private String section(long first, long second) {

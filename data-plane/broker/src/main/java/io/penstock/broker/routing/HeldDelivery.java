@@ -2,6 +2,7 @@ package io.penstock.broker.routing;
 
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Slice;
@@ -72,7 +73,7 @@ final class HeldDelivery {
                 && (missedWorker || !message.account().hasInterest(message.route()))) {
             message.account()
                     .internalClient(ConnectionKind.ACCOUNT)
-                    .publish(Authority.COMMAND, mark.ackSubject(), null, new byte[0], mark.nak(false));
+                    .publish(Authority.COMMAND, mark.ackSubject(), null, new byte[0], mark.nak(Stage.UNSENT));
         }
     }
 }

@@ -27,6 +27,7 @@ public final class KeepAlive {
     private long heardAtProbe;
     private int silentSeconds;
     private boolean probesHost;
+    private long hostSilentSeconds;
 
     /** @param interval nanoseconds between PINGs */
     KeepAlive(SocketConnection connection, long interval, int max) {
@@ -98,11 +99,20 @@ public final class KeepAlive {
         }
     }
 
-    /** Does the same from now on with TCP's probes, which the peer's kernel answers however busy its process is. */
+    /** Does the same with TCP's probes and retransmissions, which the peer's kernel answers however busy its process is. */
     public void probeHost() {
-        if (!probesHost && connection.channel().isActive()) {
+        if (!connection.channel().isActive()) {
+            return;
+        }
+        if (!probesHost) {
             probesHost = true;
             ChannelSettings.probeWhenIdle(connection.channel(), PROBE_AFTER_SECONDS, PROBE_ANSWER_SECONDS);
+        }
+        // The last answer may be from before the probes began, so the calls are counted too.
+        long millis = ChannelSettings.unansweredMillis(connection.channel());
+        hostSilentSeconds = Math.min(hostSilentSeconds + 1, TimeUnit.MILLISECONDS.toSeconds(millis));
+        if (hostSilentSeconds >= PROBE_ANSWER_SECONDS) {
+            connection.stale();
         }
     }
 

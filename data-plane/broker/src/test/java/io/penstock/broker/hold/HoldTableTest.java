@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.penstock.broker.hold.HoldTable.Ack;
 import io.penstock.broker.internal.HoldMark;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HoldTableTest {
@@ -27,6 +28,7 @@ class HoldTableTest {
         assertThat(table.takeDue(25 * SECOND, 9))
                 .extracting(Ack::subject, Ack::returns)
                 .containsExactly(tuple("b", true));
+        assertThat(table.takeDue(55 * SECOND, 9)).isEmpty();
         assertThat(table.bytes()).isZero();
     }
 
@@ -46,5 +48,15 @@ class HoldTableTest {
         assertThat(table.takeDue(1, 9))
                 .extracting(Ack::subject, Ack::begun)
                 .containsExactly(tuple("c", true), tuple("b", false), tuple("a", true));
+    }
+
+    @Test
+    void aMessageThatAnAnswerHasOvertakenCountsAsBegun() {
+        List.of("a", "b", "c", "d", "e").forEach(job -> table.add("1", new HoldMark(job, SECOND, SECOND, 7, 0), 0));
+        table.remove("c");
+        assertThat(table.takeDue(SECOND, 9)).extracting(Ack::begun).containsExactly(true, true, true, false);
+        table.abandon();
+        assertThat(table.takeDue(SECOND, 9)).isEmpty();
+        assertThat(table.bytes()).isZero();
     }
 }

@@ -3,7 +3,19 @@ package io.penstock.broker.node;
 import static io.penstock.broker.testing.TestingSide.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
@@ -13,6 +25,9 @@ import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -42,6 +57,10 @@ class WorkerHoldsTest {
     private static void deliver(Account account, int sequence, String headers) {
         account.internalClient(ConnectionKind.JETSTREAM)
                 .deliver("in", "job", ack(sequence), headers.getBytes(ISO_8859_1), new byte[] {'!'});
+    }
+
+    private static RawClient client(TestingHub hub, String language) throws Exception {
+        return RawClient.connect(hub.node(0).clientAddress().getPort(), "\"user\":\"a\",\"lang\":\"" + language + "\"");
     }
 
     private static long charged(Account account) {
@@ -169,14 +188,15 @@ class WorkerHoldsTest {
     @Test
     void aSilentWorkerLosesItsMessageUnlessAJobMayBlockItsPongs() throws Exception {
         try (TestingHub hub = hub(1);
-                RawClient python = RawClient.connect(
-                        hub.node(0).clientAddress().getPort(), "\"user\":\"a\",\"lang\":\"python3\"")) {
+                RawClient python = client(hub, "python3");
+                RawClient answering = client(hub, "java");
+                RawClient silent = client(hub, "go")) {
             RawClient leader = hub.client(0, "a", "$JS.ACK.>");
-            RawClient answering = hub.client(0, "a", "in");
+            answering.exchange("SUB in 0\r\n");
             python.exchange("SUB in 0\r\n");
             deliver(hub.account(0, "A"), 1, marked(1, ""));
             answering.until("!\r\n");
-            RawClient silent = hub.client(0, "a", "in");
+            silent.exchange("SUB in 0\r\n");
             deliver(hub.account(0, "A"), 2, marked(2, ""));
             answering.until("!\r\n");
             for (int pings = 0; pings < 6; pings++) {
@@ -186,6 +206,52 @@ class WorkerHoldsTest {
             assertThat(silent.untilClosed()).contains("Stale Connection");
             assertThat(leader.until("-HOLD")).startsWith("MSG " + ack(2));
             assertThat(python.exchange("") + answering.exchange("")).doesNotContain("-ERR");
+        }
+    }
+
+    /** A Python worker that never reads, with one job of this size on the subject {@code in<sequence>}. */
+    private static Channel busyWorker(TestingHub hub, EventLoopGroup loop, int sequence, int bytes) throws Exception {
+        Channel channel = new Bootstrap()
+                .group(loop)
+                .channel(EpollSocketChannel.class)
+                .option(ChannelOption.AUTO_READ, false)
+                .option(ChannelOption.SO_RCVBUF, 4096)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect("127.0.0.1", hub.node(0).clientAddress().getPort())
+                .sync()
+                .channel();
+        String subject = "in" + sequence;
+        String login = "CONNECT {\"user\":\"a\",\"lang\":\"python3\"}\r\nSUB " + subject + " 0\r\n";
+        channel.writeAndFlush(Unpooled.copiedBuffer(login, ISO_8859_1)).sync();
+        Account a = hub.account(0, "A");
+        await("the worker's interest", () -> a.hasInterest(subject));
+        a.internalClient(ConnectionKind.JETSTREAM)
+                .deliver(subject, "job", ack(sequence), marked(sequence, "").getBytes(ISO_8859_1), new byte[bytes]);
+        return channel;
+    }
+
+    @Test
+    void aDeadHostLosesItsJobWithDataInFlightAndABusyWorkerWithAFullWindowDoesNot() throws Exception {
+        assumeTrue(Epoll.isAvailable());
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+        try (TestingHub hub = hub(1)) {
+            Account a = hub.account(0, "A");
+            Set<String> returned = ConcurrentHashMap.newKeySet();
+            var _ = a.subscribe("$JS.ACK.>", null, message -> {
+                returned.add(message.subject());
+                return 1;
+            });
+            var _ = busyWorker(hub, loop, 1, 30_000);
+            // With this option the worker's kernel drops every packet without an answer.
+            var minimumTtl = new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
+            busyWorker(hub, loop, 2, 1).config().setOption(minimumTtl, 255);
+            busyWorker(hub, loop, 3, 30_000).config().setOption(minimumTtl, 255);
+            hub.client(0, "a").publish("in2", "in flight");
+            await("the return of the dead hosts' jobs", () -> returned.size() >= 2);
+            assertThat(returned).containsExactlyInAnyOrder(ack(2), ack(3));
+            assertThat(a.hasInterest("in1")).isTrue();
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
     }
 }

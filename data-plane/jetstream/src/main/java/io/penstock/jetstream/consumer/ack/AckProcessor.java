@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.broker.internal.HoldAck;
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.consumer.ack.Deferrals.State;
 import io.penstock.jetstream.consumer.context.Allowance;
@@ -66,7 +67,7 @@ public final class AckProcessor {
         this.wake = wake;
         this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
-        this.lastDeliveries = new LastDeliveries(progress, deferrals);
+        this.lastDeliveries = new LastDeliveries(progress, deferrals, entry -> deliveredAt(entry) <= listeningSince);
         this.update = new DeadlineUpdate(progress);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
             counts().acked(messages);
@@ -263,11 +264,18 @@ public final class AckProcessor {
             return;
         }
         switch (said) {
-            case HoldAck.Return(var _, boolean begun) ->
-                nak(entry, ack, RETURN_DELAY_NANOS, begun ? State.RETURNED : State.NOT_BEGUN);
+            case HoldAck.Return(var _, Stage stage) -> {
+                if (!Onlookers.mayHold(progress)) {
+                    nak(entry, ack, RETURN_DELAY_NANOS, State.of(stage));
+                } else if (!entry.queued() && ack.deliveries() >= entry.deliveries()) {
+                    // Another subscriber may have the message; overdue() decides.
+                    defer(entry, RETURN_DELAY_NANOS, stage == Stage.BEGUN ? State.RETURNED : State.PREFETCHED);
+                }
+            }
             case HoldAck.Progress(var _, long age, long bound) -> {
                 long wait = update.waitOf(entry);
-                inProgress(entry, ack, hold < bound ? Math.clamp(hold - age, 0, wait) : wait, now - age);
+                long since = Onlookers.mayHold(progress) ? Math.max(heldSince(entry), now - age) : now - age;
+                inProgress(entry, ack, hold < bound ? Math.clamp(hold - (now - since), 0, wait) : wait, since);
             }
         }
     }
@@ -393,8 +401,11 @@ public final class AckProcessor {
         }
     }
 
-    /** How much longer an overdue message waits, because its worker's node could not reach a leader. */
+    /** How much longer an overdue message waits, because its worker's node could not reach a leader or only an onlooker left. */
     private long graceNanos(PendingSet.Entry entry) {
+        if (!entry.queued() && deferrals.state(entry.streamSequence()).isReturned()) {
+            return Math.min(update.waitOf(entry), Onlookers.holdLeft(context, progress, heldSince(entry)));
+        }
         if (!progress.features().holds() || entry.queued() || isDelayed(entry)) {
             return 0;
         }

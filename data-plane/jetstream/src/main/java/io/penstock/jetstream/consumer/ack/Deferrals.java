@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.jetstream.state.index.LongTable;
 import java.util.Arrays;
 
@@ -11,8 +12,22 @@ final class Deferrals {
         NAKED,
         /** The worker's node gave the message back. */
         RETURNED,
-        /** The node gave back a message that the worker had not begun. */
-        NOT_BEGUN
+        /** The node gave back a message that was behind an unanswered one. */
+        PREFETCHED,
+        /** The message never reached a worker. */
+        UNSENT;
+
+        static State of(Stage stage) {
+            return switch (stage) {
+                case BEGUN -> RETURNED;
+                case PREFETCHED -> PREFETCHED;
+                case UNSENT -> UNSENT;
+            };
+        }
+
+        boolean isReturned() {
+            return this != IN_FLIGHT && this != NAKED;
+        }
     }
 
     private static final State[] STATES = State.values();

@@ -4,6 +4,7 @@ import io.penstock.jetstream.consumer.ack.Deferrals.State;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.index.LongTable;
+import java.util.function.Predicate;
 
 /**
  * Keeps a job that crashes its worker from taking the rest of the batch along. Under a hold, messages that came back without
@@ -13,6 +14,7 @@ import io.penstock.jetstream.state.index.LongTable;
 final class LastDeliveries {
     private final ProgressWriter progress;
     private final Deferrals deferrals;
+    private final Predicate<PendingSet.Entry> inherited;
 
     /** Queued messages that wait for their turn; null when there are none. */
     private LongTable waiting;
@@ -20,13 +22,18 @@ final class LastDeliveries {
     /** The message whose turn came last, or 0. */
     private long current;
 
-    LastDeliveries(ProgressWriter progress, Deferrals deferrals) {
+    /** The message that {@link #takeNext} returned last. */
+    private long taken;
+
+    /** @param inherited whether a delivery is older than this leader, so that the word of the worker's node may be lost */
+    LastDeliveries(ProgressWriter progress, Deferrals deferrals, Predicate<PendingSet.Entry> inherited) {
+        this.inherited = inherited;
         this.progress = progress;
         this.deferrals = deferrals;
     }
 
     /**
-     * Whether a message that its worker had not begun may pass max_deliver. A limit of 1 promises no repeat. Twice the limit
+     * Whether a message that its worker may not have begun can pass max_deliver. A limit of 1 promises no repeat. Twice the limit
      * is the end, because a worker with several threads may have begun the message after all.
      */
     private boolean maySpare(PendingSet.Entry entry) {
@@ -36,12 +43,18 @@ final class LastDeliveries {
 
     boolean isExhausted(PendingSet.Entry entry) {
         return progress.live().exhausts(entry.deliveries())
-                && !(deferrals.state(entry.streamSequence()) == State.NOT_BEGUN && maySpare(entry));
+                && switch (deferrals.state(entry.streamSequence())) {
+                    case NAKED, RETURNED -> true;
+                    case UNSENT -> false;
+                    case PREFETCHED -> !maySpare(entry);
+                    case IN_FLIGHT -> !(progress.features().holds() && maySpare(entry) && inherited.test(entry));
+                };
     }
 
     /** Takes a queued message that must wait for its turn; returns false if it may go now. */
     boolean postpone(PendingSet.Entry entry) {
-        if (!goesAlone(entry) || !isBusy()) {
+        boolean justHadTurn = entry.streamSequence() == current && taken != current;
+        if (!goesAlone(entry) || !(isBusy() || justHadTurn)) {
             return false;
         }
         if (waiting == null) {
@@ -56,9 +69,11 @@ final class LastDeliveries {
         if (waiting == null || isBusy()) {
             return 0;
         }
-        long sequence = waiting.get(waiting.first(), 0);
-        forget(sequence);
-        return sequence;
+        // The turns go round, so that a hung worker does not use up the deliveries of one message after another.
+        int next = waiting.ceiling(current + 1);
+        taken = waiting.get(next == LongTable.NONE ? waiting.first() : next, 0);
+        forget(taken);
+        return taken;
     }
 
     void redelivering(PendingSet.Entry entry) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
@@ -98,7 +99,7 @@ final class Outlet {
         Outcome outcome = item.message.deliver(account, item.authority, item.route);
         if (outcome == Outcome.NO_RECEIVER && item.mark != null) {
             // The worker left while the message waited for the log.
-            account.request(item.message.reply(), null, Headers.NONE, item.mark.nak(false));
+            account.request(item.message.reply(), null, Headers.NONE, item.mark.nak(Stage.UNSENT));
         }
     }
 
