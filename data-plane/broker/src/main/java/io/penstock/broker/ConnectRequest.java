@@ -1,5 +1,7 @@
 package io.penstock.broker;
 
+import io.penstock.claims.IssuedPassword;
+
 /**
  * What a client said in CONNECT. Absent strings are null; {@code verbose}, {@code pedantic} and {@code echo} are true
  * when absent, the other flags false.
@@ -72,14 +74,26 @@ public record ConnectRequest(
                 proxySignature);
     }
 
+    /**
+     * The text to look up among the device records, or null. Some clients send the token of {@code nats://token@host} as
+     * their user name.
+     */
+    public String recordPassword(ConnectionType type) {
+        for (String field : new String[] {password, token, user}) {
+            if (IssuedPassword.matches(field)) {
+                return field;
+            }
+        }
+        return type.isMqtt() ? password : null;
+    }
+
     /** An MQTT client whose password is a JWT, such as a sentinel, has only its user name left for a token. */
     public boolean userMayBeSecret(ConnectionType type) {
-        return type.isMqtt() && jwt != null;
+        return (type.isMqtt() && jwt != null) || IssuedPassword.occursIn(user);
     }
 
     @Override
     public String toString() {
-        return "ConnectRequest[name=" + name + ", language=" + language + ", version=" + version + ", user=" + user
-                + ", secrets hidden]";
+        return "ConnectRequest[name=" + name + ", language=" + language + ", version=" + version + ", secrets hidden]";
     }
 }

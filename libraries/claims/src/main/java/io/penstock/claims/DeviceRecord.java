@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /**
  * What nodes hold about one credential of an MQTT device: its current topics and the hash of its short password. The
  * operator signs it as the JWT of an account that has no users, so nodes store and exchange it like any account JWT.
+ * Each {@link IssuedPassword} has such a record too.
  *
  * @param user the claims of the credential's JWT, with the device's current topics
  * @param passwordHash empty if the credential has no short password

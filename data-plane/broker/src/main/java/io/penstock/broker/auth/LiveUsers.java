@@ -211,7 +211,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             return callout.admit(identity.grant(), account, identity.user(), connection.info(), now);
         }
         UserClaims user = identity.jwt() == null
-                ? accounts.devices().userOf(connection.request().password())
+                ? accounts.devices().userOf(connection.request().recordPassword(connection.type()))
                 : current(identity, account);
         if (OperatorCallout.isSentinel(user, account.claims())) {
             throw new RefusedException("the user needs the callout");
@@ -240,7 +240,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     private void recheck(Connection connection, LoadedAccount account) {
         Identity identity = connection.identity();
         if (identity == null
-                || (identity.jwt() == null && identity.grant() == null && !identity.bearer())
+                || (identity.jwt() == null && identity.grant() == null && identity.issuerKey() == null)
                 || connection.isClosed()) {
             return;
         }

@@ -17,6 +17,7 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.IssuedPassword;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.claims.TenantKeys;
@@ -107,19 +108,28 @@ final class OperatorAuthenticator implements Authenticator {
             answer.accept(AuthResult.violation("CONNECT names an account, which is obsolete"));
             return;
         }
-        // Wrong passwords take no turn of any account.
-        String ofDevice = connection.type().isMqtt() ? accounts.devices().accountOf(request.password()) : null;
-        boolean sentinelAsUser = connection.type().isMqtt()
-                && ofDevice == null
+        String password = request.recordPassword(connection.type());
+        boolean issued = IssuedPassword.matches(password);
+        boolean jwtAsUser = connection.type().isMqtt()
                 && !ClaimedAccount.of(request.user()).isEmpty()
                 && ClaimedAccount.of(request.jwt()).isEmpty();
-        ConnectRequest login = sentinelAsUser ? withUserAsJwt(request) : request;
-        Source source = ofDevice != null ? Source.SHORT_PASSWORD : sentinelAsUser ? Source.MQTT_USER_NAME : Source.JWT;
-        inTurn(
-                ofDevice == null ? ClaimedAccount.of(login.jwt()) : ofDevice,
-                login,
-                () -> begin(login, source, connection, answer),
-                answer);
+        // A secret that comes with a JWT is meant for an auth callout.
+        String owner = issued && (jwtAsUser || hasJwt(request))
+                ? null
+                : accounts.devices().accountOf(password);
+        if (owner != null) {
+            Source source = issued ? Source.ISSUED_PASSWORD : Source.SHORT_PASSWORD;
+            inTurn(owner, request, () -> begin(request, source, connection, answer), answer);
+            return;
+        }
+        // Wrong passwords take no turn of any account.
+        ConnectRequest login = jwtAsUser ? withUserAsJwt(request) : request;
+        Source source = jwtAsUser ? Source.MQTT_USER_NAME : Source.JWT;
+        inTurn(ClaimedAccount.of(login.jwt()), login, () -> begin(login, source, connection, answer), answer);
+    }
+
+    private static boolean hasJwt(ConnectRequest request) {
+        return request.jwt() != null && !request.jwt().isEmpty();
     }
 
     /** MQTT has only two fields, so the user name may carry a sentinel and the password the client's own token. */
@@ -145,10 +155,10 @@ final class OperatorAuthenticator implements Authenticator {
 
     private void begin(ConnectRequest request, Source source, ConnectionInfo connection, Consumer<AuthResult> answer) {
         try {
-            Token token = source == Source.SHORT_PASSWORD
-                    ? new Token(null, accounts.devices().userOf(request.password()), source)
+            Token token = source == Source.SHORT_PASSWORD || source == Source.ISSUED_PASSWORD
+                    ? new Token(null, accounts.devices().userOf(request.recordPassword(connection.type())), source)
                     : token(request, source);
-            AuthResult.Rejected invalid = invalid(token.claims());
+            AuthResult.Rejected invalid = invalid(token);
             if (invalid != null) {
                 refuseInvalid(token.claims(), invalid, answer);
                 return;
@@ -219,14 +229,16 @@ final class OperatorAuthenticator implements Authenticator {
     private enum Source {
         JWT,
         SHORT_PASSWORD,
+        ISSUED_PASSWORD,
         MQTT_USER_NAME
     }
 
-    /** @param jwt null for a device that gave its short password */
+    /** @param jwt null for a client that gave a password */
     private record Token(String jwt, UserClaims claims, Source source) {}
 
     /** The refusal of a JWT that no account could accept now, or null. */
-    private AuthResult.Rejected invalid(UserClaims user) {
+    private AuthResult.Rejected invalid(Token token) {
+        UserClaims user = token.claims();
         if (user.limits().proxyRequired()) {
             return new AuthResult.Rejected(
                     AuthResult.VIOLATION,
@@ -238,7 +250,7 @@ final class OperatorAuthenticator implements Authenticator {
         if (!validity.isBlocking(true)) {
             return null;
         }
-        String jwt = "The JWT of user " + user.subject();
+        String jwt = (token.jwt() == null ? "The password of user " : "The JWT of user ") + user.subject();
         if (validity.isBlocking(false)) {
             return AuthResult.violation(jwt + " is not valid: " + validity);
         }
@@ -288,7 +300,7 @@ final class OperatorAuthenticator implements Authenticator {
 
     private Token token(ConnectRequest request, Source source) throws RefusedException, InvalidTokenException {
         String sentinel = defaultSentinel;
-        if (request.jwt() != null && !request.jwt().isEmpty()) {
+        if (hasJwt(request)) {
             try {
                 return new Token(request.jwt(), tokens.decode(request.jwt()), source);
             } catch (InvalidTokenException e) {
@@ -298,7 +310,10 @@ final class OperatorAuthenticator implements Authenticator {
             }
         }
         if (sentinel == null) {
-            throw new RefusedException("authentication requires a user JWT");
+            throw new RefusedException(
+                    request.password() == null && request.token() == null && request.user() == null
+                            ? "authentication requires a user JWT"
+                            : "unknown password or token; authentication requires a user JWT or an issued password");
         }
         try {
             return new Token(sentinel, tokens.decode(sentinel), source);
@@ -351,6 +366,17 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
+    private AuthResult admitByPassword(UserClaims user, LoadedAccount account, ConnectionInfo connection)
+            throws RefusedException {
+        if (connection.type() == ConnectionType.LEAFNODE || connection.type() == ConnectionType.LEAFNODE_WS) {
+            throw new RefusedException("user " + user.subject() + " needs a credentials file for a leaf link");
+        }
+        if (OperatorCallout.isSentinel(user, account.claims())) {
+            throw new RefusedException("user " + user.subject() + " must log in through the account's auth callout");
+        }
+        return verifier.admit(user, null, account, null, connection, clock.instant());
+    }
+
     private AuthResult verify(Token token, LoadedAccount account, ConnectRequest request, ConnectionInfo connection) {
         try {
             UserClaims user = token.claims();
@@ -367,6 +393,9 @@ final class OperatorAuthenticator implements Authenticator {
             }
             if (token.jwt() != null && !TenantKeys.isTenantHeld(account.claims(), user.issuer())) {
                 user = accounts.devices().current(user);
+            }
+            if (token.source() == Source.ISSUED_PASSWORD) {
+                return admitByPassword(user, account, connection);
             }
             return verifier.admit(user, token.jwt(), account, request, connection, clock.instant());
         } catch (RefusedException e) {

@@ -42,9 +42,9 @@ final class UserVerifier {
      * Admits a user to an account, or refuses it. Whether the user must go through a callout is for the caller to check.
      *
      * @param claims of a JWT whose own signature has been verified
-     * @param jwt the token itself; null for a device that gave its short password
-     * @param request the CONNECT whose signature of the nonce is checked, or null when a connection that has proven its
-     *     key before is looked at again
+     * @param jwt the token itself; null for a client that gave a password
+     * @param request the CONNECT whose signature of the nonce is checked, or null if the client has already proven
+     *     who it is
      */
     AuthResult.Accepted admit(
             UserClaims claims,

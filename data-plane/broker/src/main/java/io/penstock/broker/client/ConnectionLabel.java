@@ -5,6 +5,7 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.trace.LogText;
+import io.penstock.claims.IssuedPassword;
 import java.nio.charset.StandardCharsets;
 
 /** How a connection is named in the log: address, number, and once it has logged in its program and its user. */
@@ -32,7 +33,9 @@ final class ConnectionLabel {
         if (!program.isEmpty()) {
             appendQuoted(label, program);
         }
-        boolean secret = who.grant() != null && said.userMayBeSecret(info.type());
+        boolean secret = (who.grant() != null && said.userMayBeSecret(info.type()))
+                || IssuedPassword.occursIn(said.user())
+                || IssuedPassword.matches(said.recordPassword(info.type()));
         String user = secret ? "jwt:" + who.user() : user(said, who);
         if (!user.isEmpty()) {
             appendQuoted(label, account.publicName() + "/" + user);

@@ -3,6 +3,7 @@ package io.penstock.broker.resolver;
 import io.penstock.claims.ClaimsDigest;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.IssuedPassword;
 import io.penstock.claims.UserClaims;
 import java.io.IOException;
 import java.time.Instant;
@@ -111,17 +112,17 @@ public final class DeviceDirectory {
         return entry != null;
     }
 
-    /** The account of the device with this password, or null. Does not block. */
+    /** The account of the credential with this password, or null. Does not block. */
     public String accountOf(String password) {
         Entry entry = withPassword(password);
         return entry == null ? null : entry.account;
     }
 
-    /** The user of the device with this password. */
+    /** The user of the credential with this password. */
     public UserClaims userOf(String password) throws ClaimsException {
         Entry entry = withPassword(password);
         if (entry == null) {
-            throw new ClaimsException("no device has this password");
+            throw new ClaimsException("no credential has this password");
         }
         return fetch(entry.key);
     }
@@ -140,7 +141,9 @@ public final class DeviceDirectory {
     private Entry withPassword(String password) {
         // A password that was read from a file often ends in a line break.
         String typed = password == null ? "" : password.strip();
-        return typed.length() == DeviceRecord.PASSWORD_LENGTH ? byPasswordHash.get(DeviceRecord.hash(typed)) : null;
+        return typed.length() == DeviceRecord.PASSWORD_LENGTH || IssuedPassword.matches(typed)
+                ? byPasswordHash.get(DeviceRecord.hash(typed))
+                : null;
     }
 
     private UserClaims fetch(String key) throws ClaimsException {

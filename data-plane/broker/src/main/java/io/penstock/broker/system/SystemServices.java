@@ -235,7 +235,8 @@ public final class SystemServices {
                 .put("name", broker.identity().name())
                 .put("host", broker.options().host())
                 .put("id", broker.identity().id())
-                .put("confines_tenants", true);
+                .put("confines_tenants", true)
+                .put("takes_passwords", true);
         clusterVersion.get().ifPresent(version -> id.put("cluster_version", version));
         return id;
     }

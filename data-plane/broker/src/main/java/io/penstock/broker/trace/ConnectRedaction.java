@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.penstock.claims.IssuedPassword;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Set;
@@ -31,8 +32,9 @@ public final class ConnectRedaction {
                 throw new IOException("no object");
             }
             while (json.nextToken() == JsonToken.FIELD_NAME) {
-                boolean secret = SECRETS.contains(json.currentName().toLowerCase(Locale.ROOT));
+                boolean secretField = SECRETS.contains(json.currentName().toLowerCase(Locale.ROOT));
                 json.nextToken();
+                boolean secret = secretField || IssuedPassword.occursIn(json.getText());
                 int from = offset + (int) json.currentTokenLocation().getByteOffset();
                 if (secret) {
                     LogText.appendPlain(out, bytes, shown, from);
