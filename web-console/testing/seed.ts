@@ -171,6 +171,7 @@ export function makeIssuance(user: User, key = 'UBQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4
     revoked_at: null,
     revoke_at: null,
     issue_key: null,
+    format: 'creds',
     first_connected_at: user.last_connected_at,
     last_connected_at: user.last_connected_at,
   };

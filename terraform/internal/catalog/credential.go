@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 var Credential = &engine.Kind{
 	Name: "credential",
 	Doc: "A JWT issued to a user. Give the public key of an nkey that you made, and nothing secret passes Terraform; or set `store_in_state`. " +
+		"For software that takes only a password or a token, set `format = \"password\"`. " +
 		"To hand a fresh credential on without keeping it use the ephemeral resource `penstock_credential`. " +
 		"A rotation issues anew and voids everything that was issued to the user before, after `overlap`.",
 	Item:          "/v1/issuances/{id}",
@@ -43,6 +45,7 @@ var Credential = &engine.Kind{
 		{Name: "user", Field: "user_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("usr"), Doc: "Id of the user"},
 		{Name: "public_key", Field: "user_public_key", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Check: check.UserKey, Doc: "Public user nkey (`U…`) whose seed stays with you. Left out: the server makes a key, and its seed is only in `creds`. Another key rotates"},
 		{Name: "ttl", Type: kind.Duration, Mode: kind.Optional, Local: true, Min: 60_000_000_000, Max: 8760 * 3_600_000_000_000, Doc: "Life of the JWT; default: the user's jwt_ttl. Another one rotates"},
+		{Name: "format", Type: kind.String, Mode: kind.Optional, Local: true, OneOf: []string{"creds", "password"}, Doc: "Which secret to issue; default `creds`. A password needs store_in_state and takes no public_key. Another format rotates"},
 		{Name: "revoke_on_destroy", Type: kind.Bool, Mode: kind.Follow, Local: true, Default: true, Doc: "Whether destroying it makes the JWT void"},
 		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the account"},
 		{Name: "jti", Type: kind.String, Mode: kind.Computed, Doc: "Id of the JWT"},
@@ -51,25 +54,46 @@ var Credential = &engine.Kind{
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Doc: "When it ends"},
 		{Name: "jwt", Type: kind.String, Mode: kind.Computed, Local: true, Doc: "The JWT, where public_key is yours (useless without its seed) or store_in_state is set"},
 		{Name: "creds", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "The whole `.creds` file with the seed; null unless store_in_state is set and the server made the key"},
+		{Name: "password", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "Works as a token, or as the password of any user name; null unless format is `password`"},
 		timeouts(),
 	}, rotationAttrs("creds", 720*time.Hour)...),
 }
 
 func validateCredential(config kind.Values) []engine.Fault {
+	if config["format"] == "password" {
+		if config["public_key"] != nil && !kind.IsUnknown(config["public_key"]) {
+			return []engine.Fault{{Attr: "public_key", Text: "A password has no key: leave public_key out."}}
+		}
+		if !mayStore(config) {
+			return []engine.Fault{{Attr: "format", Text: "The password would be lost: set store_in_state = true, or use the ephemeral resource penstock_credential."}}
+		}
+	}
 	if config["public_key"] == nil && config["store_in_state"] != true && !kind.IsUnknown(config["store_in_state"]) {
 		return []engine.Fault{{Attr: "public_key", Text: "The secret would be lost: give the public_key of your own nkey, or set store_in_state = true, or use the ephemeral resource penstock_credential."}}
 	}
 	return nil
 }
 
+// secretOf names the attribute that holds a credential's secret.
+func secretOf(values kind.Values) string {
+	if values["format"] == "password" {
+		return "password"
+	}
+	return "creds"
+}
+
 func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
-	stored := mayStore(step.Plan)
+	stored, secret, undecided := mayStore(step.Plan), secretOf(step.Plan), kind.IsUnknown(step.Plan["format"])
 	if stored {
 		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
 	}
 	if step.State != nil {
-		if why := dueFor(step, env.Time(), "issued_at", "creds", "ttl", "public_key"); why != "" && (step.Config["public_key"] == nil || why != storedReason) {
-			open(step, "id", "jti", "state", "issued_at", "expires_at", "jwt", "creds")
+		why := dueFor(step, env.Time(), "issued_at", secret, "ttl", "public_key")
+		if undecided || secret != secretOf(step.State) {
+			why = "format has changed"
+		}
+		if why != "" && (step.Config["public_key"] == nil || why != storedReason) {
+			open(step, "id", "jti", "state", "issued_at", "expires_at", "jwt", "creds", "password")
 			if step.Config["public_key"] == nil {
 				open(step, "public_key")
 			}
@@ -77,9 +101,12 @@ func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) e
 		}
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
-		open(step, "creds", "jwt")
+		open(step, "creds", "jwt", "password")
 	}
-	if !stored || step.Config["public_key"] != nil {
+	if secret != "password" && !undecided {
+		step.Plan["password"] = nil
+	}
+	if !stored || step.Config["public_key"] != nil || secret == "password" {
 		step.Plan["creds"] = nil
 	}
 	if !stored && step.Config["public_key"] == nil {
@@ -99,6 +126,17 @@ func rotateCredential(ctx context.Context, env *engine.Env, _ *engine.Kind, stat
 		object, err := fetchCredential(ctx, env, state)
 		return &api.Answer{Body: object}, err
 	}
+	if plan["format"] == nil && state["creds"] == nil {
+		// The API replaces a password with a password by default. Release 0.4.0 refuses the field, so it is not always sent.
+		before, err := read(ctx, env, "/v1/issuances/{id}", state)
+		if err != nil {
+			return nil, err
+		}
+		if before["format"] != nil {
+			plan = maps.Clone(plan)
+			plan["format"] = "creds"
+		}
+	}
 	return issue(ctx, env, "/v1/users/{user}/actions/rotate", state, plan, true)
 }
 
@@ -107,7 +145,7 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	if err != nil {
 		return nil, err
 	}
-	attrs := []kind.Attr{{Name: "public_key"}, {Name: "ttl", Type: kind.Duration}}
+	attrs := []kind.Attr{{Name: "public_key"}, {Name: "format"}, {Name: "ttl", Type: kind.Duration}}
 	if rotate {
 		attrs = append(attrs, kind.Attr{Name: "overlap", Type: kind.Duration})
 	}
@@ -122,6 +160,7 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	issuance, _ := answer.Body["issuance"].(api.Object)
 	issuance = with(issuance, "creds", answer.Body["creds"])
 	issuance = with(issuance, "short_password", answer.Body["short_password"])
+	issuance = with(issuance, "password", answer.Body["password"])
 	answer.Body = with(issuance, "jwt", answer.Body["jwt"])
 	return answer, nil
 }
@@ -196,7 +235,7 @@ func finishCredential(values kind.Values, object api.Object) {
 	if _, fresh := object["creds"]; !fresh {
 		return
 	}
-	values["creds"], values["jwt"] = nil, nil
+	values["creds"], values["jwt"], values["password"] = nil, nil, object["password"]
 	creds, jwt := api.Text(object, "creds"), api.Text(object, "jwt")
 	if values["store_in_state"] == true && creds != "" {
 		values["creds"] = creds

@@ -348,7 +348,7 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 	if key, given := x.body["issue_key"]; given {
 		for _, each := range s.objects {
 			if each.schema == "Issuance" && each.body["issue_key"] == key && each.body["user_id"] == x.params["user"] {
-				return 201, map[string]any{"issuance": each.body, "jwt": nil, "creds": nil, "short_password": nil, "code": "secret_already_delivered"}
+				return 201, map[string]any{"issuance": each.body, "jwt": nil, "creds": nil, "short_password": nil, "password": nil, "code": "secret_already_delivered"}
 			}
 		}
 	}
@@ -373,13 +373,17 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 	if own, ok := x.body["public_key"].(string); ok {
 		public, creds = own, nil
 	}
-	issuance["user_public_key"] = public
+	var password any
+	issuance["user_public_key"], issuance["format"] = public, "creds"
+	if x.body["format"] == "password" {
+		issuance["format"], password, creds = "password", s.secret(), nil
+	}
 	s.put("/v1/issuances/"+issuance["id"].(string), &record{collection: "/v1/accounts/" + fmt.Sprint(user.body["account_id"]) + "/issuances", schema: "Issuance", body: issuance})
 	var short any
 	if !s.missing("/v1/mqtt-devices/" + x.params["user"]) {
 		short = s.secret()
 	}
-	return 201, map[string]any{"issuance": issuance, "jwt": jwt, "creds": creds, "short_password": short, "code": nil}
+	return 201, map[string]any{"issuance": issuance, "jwt": jwt, "creds": creds, "short_password": short, "password": password, "code": nil}
 }
 
 func (s *Server) revoke(x *exchange) (int, map[string]any, bool) {

@@ -30,6 +30,8 @@ type credentialModel struct {
 	IssueKey      types.String   `tfsdk:"issue_key"`
 	TTL           quantity.Value `tfsdk:"ttl"`
 	RevokeOnClose types.Bool     `tfsdk:"revoke_on_close"`
+	Format        types.String   `tfsdk:"format"`
+	Password      types.String   `tfsdk:"password"`
 	Creds         types.String   `tfsdk:"creds"`
 	JWT           types.String   `tfsdk:"jwt"`
 	ShortPassword types.String   `tfsdk:"short_password"`
@@ -61,7 +63,9 @@ func (*credential) Schema(_ context.Context, _ ephemeral.SchemaRequest, resp *ep
 			"ttl": schema.StringAttribute{Optional: true, CustomType: quantity.Type{Unit: quantity.Time},
 				MarkdownDescription: "Life of the JWT. Lease: default `10m`; it is not renewed, so take it as long as the run may be. Detached: default the user's jwt_ttl."},
 			"revoke_on_close": schema.BoolAttribute{Optional: true, MarkdownDescription: "Lease only: void the JWT when the run is over. Default true."},
-			"creds":           schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "Whole text of the `.creds` file; null when the issue key was used before."},
+			"format":          schema.StringAttribute{Optional: true, MarkdownDescription: "`creds` (default), or `password` for software that takes only a password or a token."},
+			"password":        schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "For the format `password`: works as a token, or as the password of any user name. Null when the issue key was used before."},
+			"creds":           schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "Whole text of the `.creds` file; null for a password, and when the issue key was used before."},
 			"jwt":             schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "The JWT; null when the issue key was used before."},
 			"short_password":  schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "The short password, if the user is an MQTT device."},
 			"public_key":      schema.StringAttribute{Computed: true, MarkdownDescription: "Public key of the user nkey."},
@@ -104,6 +108,9 @@ func (c *credential) Open(ctx context.Context, req ephemeral.OpenRequest, resp *
 	if !model.TTL.IsNull() || !detached {
 		body["ttl"] = ttlOf(model.TTL)
 	}
+	if !model.Format.IsNull() {
+		body["format"] = model.Format.ValueString()
+	}
 	if detached {
 		body["issue_key"] = model.IssueKey.ValueString()
 	}
@@ -115,7 +122,7 @@ func (c *credential) Open(ctx context.Context, req ephemeral.OpenRequest, resp *
 	issuance, _ := answer.Body["issuance"].(api.Object)
 	id := api.Text(issuance, "id")
 	model.Creds, model.JWT = orNull(answer.Body, "creds"), orNull(answer.Body, "jwt")
-	model.ShortPassword = orNull(answer.Body, "short_password")
+	model.Password, model.ShortPassword = orNull(answer.Body, "password"), orNull(answer.Body, "short_password")
 	model.PublicKey, model.ExpiresAt, model.Issuance = orNull(issuance, "user_public_key"), orNull(issuance, "expires_at"), types.StringValue(id)
 	if !detached && (model.RevokeOnClose.IsNull() || model.RevokeOnClose.ValueBool()) {
 		held, _ := json.Marshal(lease{Method: http.MethodPost, Path: "/v1/issuances/" + escaped(id) + "/actions/revoke"})

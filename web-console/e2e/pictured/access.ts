@@ -34,6 +34,12 @@ export const ACCESS: readonly Shot[] = [
     await page.getByRole('dialog').getByRole('button', { name: 'Create credential' }).click();
     await page.getByText('is ready').waitFor();
   } },
+  { name: 'credential-password', path: `${A}/credentials?create=true`, act: async (page) => {
+    await page.getByRole('textbox', { name: 'Name' }).fill('telegraf');
+    await page.getByRole('radio', { name: 'Password' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Create credential' }).click();
+    await page.getByText('is ready').waitFor();
+  } },
   { name: 'connect', path: `${A}/connect`, act: async (page) => {
     await page.getByLabel('Stream', { exact: true }).selectOption('ORDERS');
     await page.getByLabel('Consumer', { exact: true }).selectOption('fulfilment');

@@ -7032,6 +7032,11 @@ export interface components {
              * @example 72h
              */
             ttl?: string | null;
+            /**
+             * @description `password` is for software that cannot read a .creds file. Default: `creds`.
+             * @enum {string|null}
+             */
+            format?: "creds" | "password" | null;
         };
         CredentialResult: {
             user: components["schemas"]["User"];
@@ -7039,6 +7044,8 @@ export interface components {
             jwt: string | null;
             /** @description Whole text of a .creds file with the seed; only in this answer. */
             creds: string | null;
+            /** @description For the format `password`; only in this answer. Send it as a token, or as the password of any user name. */
+            password: string | null;
             /** @enum {string|null} */
             code: "secret_already_delivered" | null;
         };
@@ -7983,6 +7990,8 @@ export interface components {
             /** @enum {string} */
             state: "pending" | "active" | "expired" | "revoked" | "failed";
             /** @enum {string} */
+            format: "creds" | "password";
+            /** @enum {string} */
             channel: "console" | "api";
             /** @description Person who asked. */
             issued_by: string;
@@ -8018,15 +8027,22 @@ export interface components {
             ttl?: string | null;
             /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
             issue_key?: string;
+            /**
+             * @description `password` is for software that cannot read a .creds file. Default: `creds`.
+             * @enum {string|null}
+             */
+            format?: "creds" | "password" | null;
         };
         IssueResult: {
             issuance: components["schemas"]["Issuance"];
             /** @description The user's JWT. Null in a replay. */
             jwt: string | null;
-            /** @description Whole text of a .creds file with the seed; only in this answer. Null when the key is yours, and in a replay. */
+            /** @description Whole text of a .creds file with the seed; only in this answer. Null when the key is yours, for a password, and in a replay. */
             creds: string | null;
             /** @description For an MQTT device: 26 characters that work as its password, like the JWT. Null for other users, when the key is yours, and in a replay. */
             short_password: string | null;
+            /** @description For the format `password`; only in this answer. Send it as a token, or as the password of any user name. */
+            password: string | null;
             /**
              * @description `secret_already_delivered` in a replay.
              * @enum {string|null}
@@ -10277,6 +10293,11 @@ export interface components {
             overlap?: string;
             /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
             issue_key?: string;
+            /**
+             * @description `password` is for software that cannot read a .creds file. Default: `password` if the user has only passwords, else `creds`.
+             * @enum {string|null}
+             */
+            format?: "creds" | "password" | null;
         };
         RotateKeyRequest: {
             /**

@@ -24,6 +24,7 @@ export interface Issued {
   issuance: CredentialResult['issuance'];
   jwt: string | null;
   creds: string | null;
+  password: string | null;
 }
 
 interface Props {
@@ -39,6 +40,12 @@ interface Props {
 
 const DAYS = '90';
 
+const HELP = {
+  generated: 'You download a .creds file. The seed in it is not kept here.',
+  own: 'Your seed never leaves your machine. You get a JWT for its public key.',
+  password: 'For software that cannot read a .creds file. The password also works as a token.',
+};
+
 function nameProblem(name: string, taken: readonly string[]): string | null {
   if (name.trim() === '') return 'A name is needed: it tells later which client this is.';
   if (taken.includes(name.trim())) return `${name.trim()} exists already. Issue to it from its row, or choose another name.`;
@@ -49,7 +56,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
   const refresh = useRefresh();
   const [name, setName] = useState('');
   const [group, setGroup] = useState('');
-  const [kind, setKind] = useState<'generated' | 'own'>('generated');
+  const [kind, setKind] = useState<keyof typeof HELP>('generated');
   const [publicKey, setPublicKey] = useState('');
   const [ttl, setTtl] = useState(DAYS);
   const [unit, setUnit] = useState<FormUnit>('days');
@@ -83,26 +90,32 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
     const request = {
       ttl: lifeDuration(ttl, unit),
       ...(kind === 'own' ? { public_key: publicKey.trim() } : {}),
+      ...(kind === 'password' ? { format: kind } : {}),
     };
     const limits = rates ? { rate_limits: ratesPatch(NO_RATES, rates) } : {};
     const content = JSON.stringify([forUser?.id ?? name, group, request, limits]);
     const key = unanswered?.content === content ? unanswered.key : newIdempotencyKey();
     const header = { 'Idempotency-Key': key };
     try {
+      let issued: Issued;
       if (forUser) {
         const result = body(await api.POST('/v1/users/{user}/actions/issue', { params: { path: { user: forUser.id }, header }, body: request }));
-        onIssued({ user: forUser, issuance: result.issuance, jwt: result.jwt, creds: result.creds });
+        issued = { ...result, user: forUser };
       } else {
-        const result = body(
+        issued = body(
           await api.POST('/v1/accounts/{account}/credentials', {
             params: { path: { account }, header },
             body: { name: name.trim(), ...(group ? { signing_key_group_id: group } : {}), ...limits, ...request },
           }),
         );
-        onIssued({ user: result.user, issuance: result.issuance, jwt: result.jwt, creds: result.creds });
       }
       setUnanswered(null);
-      close();
+      if (issued.jwt) {
+        onIssued(issued);
+        close();
+      } else {
+        setFailure(asApiError('The credential was issued, but its answer was lost. Issue another one from the user’s row.'));
+      }
       await refresh('users', 'issuances', 'user-issuances', 'onboarding');
     } catch (error) {
       const failed = asApiError(error);
@@ -185,14 +198,15 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
           </Field>
         ) : null}
         <Choice
-          label="Key"
+          label="Key or password"
           value={kind}
           onChange={setKind}
           options={[
             { value: 'generated', label: 'Generate a key' },
             { value: 'own', label: 'I have a key' },
+            { value: 'password', label: 'Password' },
           ]}
-          help={kind === 'generated' ? 'You download a .creds file. The seed in it is not kept here.' : 'Your seed never leaves your machine. You get a JWT for its public key.'}
+          help={HELP[kind]}
         />
         {kind === 'own' ? (
           <>

@@ -18,6 +18,7 @@ import { Empty, Loading, Reconnecting } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { CreateDialog, type Issued } from './CreateDialog';
 import { GroupsTab } from './GroupsTab';
+import { PasswordDialog } from './PasswordDialog';
 import { ReadyDialog } from './ReadyDialog';
 import { RevocationsTab } from './RevocationsTab';
 import { IssuanceTable, UsersTable } from './UsersTable';
@@ -128,7 +129,9 @@ export function CredentialsPage() {
         takenNames={list.map((user) => user.name)}
         onIssued={setIssued}
       />
-      {issued ? (
+      {issued?.password ? (
+        <PasswordDialog issued={issued} password={issued.password} account={account} onDone={() => setIssued(null)} />
+      ) : issued ? (
         <ReadyDialog issued={issued} account={account} group={groups.data?.find((group) => group.id === issued.user.signing_key_group_id)} onDone={() => setIssued(null)} />
       ) : null}
       <DangerDialog

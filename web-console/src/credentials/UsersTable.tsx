@@ -61,7 +61,10 @@ export function IssuanceTable({ rows, withUser }: { rows: readonly Issuance[]; w
           return (
             <tr key={issuance.id}>
               {withUser ? <td className="mono">{issuance.user_name}</td> : null}
-              <td>{issuance.user_public_key ? <ShortKey text={issuance.user_public_key} what="public key" /> : '–'}</td>
+              <td>
+                {issuance.user_public_key ? <ShortKey text={issuance.user_public_key} what="public key" /> : '–'}
+                {issuance.format === 'password' ? <div className="tiny ink3">password</div> : null}
+              </td>
               <td>
                 <StateMark state={state}>{word}</StateMark>
               </td>

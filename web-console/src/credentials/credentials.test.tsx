@@ -6,10 +6,11 @@ import { IDS } from '../../testing/seed';
 const A = `/accounts/${IDS.account}`;
 const SEED = /SUATESTING/;
 
-async function create(kind: 'generated' | 'own') {
+async function create(kind: 'generated' | 'own' | 'password') {
   const app = renderApp(`${A}/credentials?create=true`);
   const dialog = await screen.findByRole('dialog');
   await app.user.type(within(dialog).getByRole('textbox', { name: 'Name' }), 'first-app');
+  if (kind === 'password') await app.user.click(within(dialog).getByRole('radio', { name: 'Password' }));
   if (kind === 'own') {
     await app.user.click(within(dialog).getByRole('radio', { name: /I have a key/ }));
     await app.user.type(within(dialog).getByLabelText('Public user nkey'), 'UDTHQKLEKOL4GE5N2CABHOESIXQ6JPWWNRBQGKQJLSIJSYBRNWCCNTWP');
@@ -43,6 +44,17 @@ it('gives only a JWT for a key of one’s own', async () => {
   expect(within(ready).queryByLabelText('I have stored it')).toBeNull();
   expect(within(ready).getByText('first-app.jwt')).toBeTruthy();
   expect(state.issuances[0]?.user_public_key).toMatch(/^UDTHQ/);
+});
+
+it('shows a password and its URL only when asked', async () => {
+  const { user, ready } = await create('password');
+  await within(ready).findByText(/:\/\/first-app:•+@/);
+  expect(document.body.textContent).not.toContain('psw_');
+  await user.click(within(ready).getByRole('button', { name: 'Show' }));
+  expect(ready.textContent).toMatch(/:\/\/first-app:psw_\w+@/);
+  await user.click(within(ready).getByLabelText('I have stored it'));
+  await user.click(within(ready).getByRole('button', { name: 'Done' }));
+  await expect.poll(() => document.body.textContent).not.toContain('psw_');
 });
 
 it('does not take a seed in the field of the public key', async () => {

@@ -158,6 +158,9 @@ export function ConnectPage() {
                   {address}
                 </Command>
               ))}
+              <a className="small" href="/help/guide/credentials-and-permissions#passwords-and-tokens" target="_blank" rel="noreferrer">
+                Connect with a password or token
+              </a>
               {info.data.mqtt_url ? (
                 <Link className="small" to="/accounts/$account/mqtt" params={{ account }}>
                   Connect an MQTT device

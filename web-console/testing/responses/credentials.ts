@@ -61,7 +61,9 @@ export const credentialsRoutes = [
       const user = added(state.users, makeUser(String(body.name), found(state.groups[0]), now));
       Object.assign(user.rate_limits, body.rate_limits);
       const issuance = added(state.issuances, makeIssuance(user, body.public_key as string | undefined));
-      return { user, issuance, jwt: JWT, creds: body.public_key ? null : CREDS, code: null };
+      const password = body.format === 'password' ? 'psw_testingtestingtestingtesti' : null;
+      if (password) issuance.format = 'password';
+      return { user, issuance, jwt: JWT, creds: body.public_key || password ? null : CREDS, password, code: null };
     },
   }),
   routes('/v1/signing-key-groups/{group}', { DELETE: ({ state, id }) => remove(state.groups, (row) => row.id === id) }),

@@ -90,6 +90,31 @@ class DeviceRecordsTest {
         connect(beyond.text("jwt")).close();
     }
 
+    @Test
+    void anIssuedPasswordNeedsNoBearerTokensReturnsToAnEmptyNodeAndIsBounded() throws IOException {
+        startEmptyNode();
+        Map<String, Object> limits = Map.of("connections", 10, "jetstream", Map.of("storage_bytes", -1));
+        controlPlane.put(account, Map.of("generation", 1, "name", "shop", "limits", limits, "state", "active"));
+        controlPlane.put(account + "/signing-key-groups/apps", Wishes.group("apps", List.of("a"), List.of("a")));
+        Answer issued = issuePassword();
+        assertThat(issued.text("creds")).isNull();
+        awaitLogin(issued.text("password"));
+
+        TestingNodes.stop(node);
+        startEmptyNode();
+        awaitLogin(issued.text("password"));
+
+        fillUpTo(999);
+        assertThat(issuePassword().status()).isEqualTo(201);
+        assertThat(issuePassword().text("detail")).contains("limit of 1000 passwords");
+    }
+
+    private Answer issuePassword() {
+        Map<String, Object> wish = Wishes.issue(UUID.randomUUID().toString(), "app", null);
+        wish.put("password", true);
+        return controlPlane.post(account + "/signing-key-groups/apps/issue", wish);
+    }
+
     /** Adds records that are never pushed. */
     private void fillUpTo(int count) {
         QuarkusTransaction.requiringNew().run(() -> sql.update("""

@@ -24,9 +24,9 @@ class ReferenceNodeTest extends NodeChecks {
         return Programs.reference();
     }
 
-    /** Like a node of release 0.3.0, nats-server does not confine tenants' users. */
+    /** Like a node of release 0.3.0, nats-server does not confine tenants' users or take issued passwords. */
     @Test
-    void tenantKeysAndCalloutsAreRefused() {
+    void tenantKeysCalloutsAndPasswordsAreRefused() {
         TestingControlPlane api = new TestingControlPlane(TestingEnvironment.statementSecret());
         String account = "/accounts/acc_" + UUID.randomUUID();
         api.put(account, Wishes.account(1, "acme", "active"));
@@ -38,5 +38,9 @@ class ReferenceNodeTest extends NodeChecks {
         assertThat(api.put(account + "/auth-callout", Map.of("service_user_id", "u"))
                         .text("code"))
                 .isEqualTo("nodes_outdated");
+        Map<String, Object> wish = Wishes.issue(UUID.randomUUID().toString(), "app", null);
+        wish.put("password", true);
+        assertThat(api.post(account + "/signing-key-groups/apps/issue", wish).text("detail"))
+                .contains("passwords need release 0.5.0");
     }
 }

@@ -266,14 +266,18 @@ public class TestingAccountService implements AccountService {
         }
         issueCommands.put(command.issuanceId(), command);
         String key = command.publicKey() == null ? key("U", command.issuanceId()) : command.publicKey();
+        boolean password = command.password() != null;
         boolean device = command.tags().stream().anyMatch(tag -> tag.startsWith(UserClaims.MQTT_TAG_PREFIX));
         Instant now = Instant.now();
         return new Issued(
                 key,
                 UUID.randomUUID().toString(),
                 "jwt-of-" + command.name(),
-                command.publicKey() == null ? "-----BEGIN USER NKEY SEED-----\nSUTESTING" + command.issuanceId() : null,
+                command.publicKey() == null && !password
+                        ? "-----BEGIN USER NKEY SEED-----\nSUTESTING" + command.issuanceId()
+                        : null,
                 command.publicKey() == null && device ? "short-" + command.issuanceId() : null,
+                password ? "psw_" + command.issuanceId() : null,
                 Instant.now(),
                 now.plusSeconds(command.ttlSeconds()));
     }

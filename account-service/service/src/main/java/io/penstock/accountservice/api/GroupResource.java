@@ -7,6 +7,7 @@ import io.penstock.accountservice.issue.IssueRequest;
 import io.penstock.accountservice.issue.IssueService;
 import io.penstock.accountservice.issue.Issued;
 import io.penstock.accountservice.sync.DeviceSync;
+import io.penstock.accountservice.sync.PasswordGate;
 import io.penstock.accountservice.sync.SyncQueue;
 import io.penstock.accountservice.sync.TenantKeyGate;
 import io.penstock.support.problem.ProblemException;
@@ -31,6 +32,7 @@ public class GroupResource {
     private final DeviceSync devices;
     private final CurrentStatement statement;
     private final TenantKeyGate gate;
+    private final PasswordGate passwordGate;
     private final CalloutService callouts;
 
     GroupResource(
@@ -41,6 +43,7 @@ public class GroupResource {
             DeviceSync devices,
             CurrentStatement statement,
             TenantKeyGate gate,
+            PasswordGate passwordGate,
             CalloutService callouts) {
         this.groups = groups;
         this.issuing = issuing;
@@ -49,6 +52,7 @@ public class GroupResource {
         this.devices = devices;
         this.statement = statement;
         this.gate = gate;
+        this.passwordGate = passwordGate;
         this.callouts = callouts;
     }
 
@@ -96,11 +100,14 @@ public class GroupResource {
     @Path("/issue")
     public Response issue(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, IssueRequest request) {
+        if (request != null && request.password()) {
+            passwordGate.requireOpen();
+        }
         Issued issued = issuing.issue(statement.get(), accountId, groupId, request);
         if (callouts.isEnabled(accountId)) {
             queue.requestAndWait(accountId);
         }
-        if (issued.shortPassword() != null) {
+        if (issued.shortPassword() != null || issued.password() != null) {
             devices.pushAndWait(accountId, request.userId());
         }
         return Response.status(201).entity(issued).build();

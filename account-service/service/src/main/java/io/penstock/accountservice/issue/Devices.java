@@ -11,6 +11,7 @@ import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.IssuanceEntity;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.claims.DeviceRecord;
+import io.penstock.claims.IssuedPassword;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Transaction;
@@ -20,10 +21,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 
-/** Gives MQTT devices their short passwords and changes their topics. The caller pushes the records. */
+/** Makes the passwords of MQTT devices and other users, and changes devices' topics. The caller pushes the records. */
 @ApplicationScoped
 public class Devices {
-    /** Every node holds all records, so an account's short passwords are bounded by its connections. */
+    /** Every node holds all records, so an account's passwords are bounded by its connections. */
     static final int PASSWORDS_PER_CONNECTION = 4;
 
     static final int MIN_PASSWORDS = 1_000;
@@ -65,6 +66,21 @@ public class Devices {
             return null;
         }
         String password = DeviceRecord.newPassword(random);
+        records.add(key(account, issuance), issuance, DeviceRecord.hash(password), dueAt());
+        return password;
+    }
+
+    /** Makes a password that works in any group. Call it with the account locked. */
+    String issuePassword(AccountEntity account, IssuanceEntity issuance) {
+        long most = maxPasswords(account);
+        if (records.count(account.accountId) >= most) {
+            throw ProblemException.of(
+                    409,
+                    "too_many_credentials",
+                    "the account has reached its limit of " + most + " passwords, which includes those of devices,"
+                            + " and revoked ones until they expire; issue a credentials file instead");
+        }
+        String password = IssuedPassword.generate(random);
         records.add(key(account, issuance), issuance, DeviceRecord.hash(password), dueAt());
         return password;
     }

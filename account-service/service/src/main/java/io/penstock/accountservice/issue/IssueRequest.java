@@ -14,6 +14,7 @@ import java.util.List;
  * @param ttlSeconds how long the token is valid
  * @param channel where it was asked for, such as `console` or `api`
  * @param issuedBy principal that asked
+ * @param password whether to hand out a password instead of the seed
  */
 public record IssueRequest(
         String userId,
@@ -24,7 +25,8 @@ public record IssueRequest(
         RateLimitsSpec rateLimits,
         Long ttlSeconds,
         String channel,
-        String issuedBy) {
+        String issuedBy,
+        boolean password) {
 
     public IssueRequest {
         tags = tags == null ? List.of() : tags;

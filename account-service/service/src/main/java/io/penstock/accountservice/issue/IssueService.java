@@ -88,7 +88,7 @@ public class IssueService {
         }
     }
 
-    private record Secrets(String jwt, String shortPassword) {}
+    private record Secrets(String jwt, String shortPassword, String password) {}
 
     private Issued issueTo(
             Statement statement,
@@ -119,7 +119,11 @@ public class IssueService {
                     issuedAt,
                     expiresAt,
                     generated != null);
-            return new Secrets(result.jwt(), generated == null ? null : devices.newPassword(account, group, issuance));
+            if (request.password()) {
+                return new Secrets(result.jwt(), null, devices.issuePassword(account, issuance));
+            }
+            return new Secrets(
+                    result.jwt(), generated == null ? null : devices.newPassword(account, group, issuance), null);
         });
         return answer(request.issuanceId(), userPublicKey, secrets, generated);
     }
@@ -202,7 +206,7 @@ public class IssueService {
     private static Issued answer(String issuanceId, String userPublicKey, Secrets secrets, NKeyPair generated) {
         String jwt = secrets.jwt();
         SecretText creds = null;
-        if (generated != null) {
+        if (generated != null && secrets.password() == null) {
             byte[] seed = generated.seed();
             creds = new SecretText(CredentialsFile.write(jwt, seed));
             Arrays.fill(seed, (byte) 0);
@@ -217,12 +221,15 @@ public class IssueService {
                     Instant.ofEpochSecond(registered.issuedAt()),
                     Instant.ofEpochSecond(registered.expiresAt()),
                     creds,
-                    secrets.shortPassword() == null
-                            ? null
-                            : new SecretText(secrets.shortPassword().getBytes(StandardCharsets.US_ASCII)));
+                    secret(secrets.shortPassword()),
+                    secret(secrets.password()));
         } catch (InvalidTokenException e) {
             throw new IllegalStateException("the token just issued does not verify", e);
         }
+    }
+
+    private static SecretText secret(String text) {
+        return text == null ? null : new SecretText(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String jti(String jwt) {
@@ -242,6 +249,9 @@ public class IssueService {
         }
         if (request.publicKey() != null && !NKeys.isPublicKey(KeyType.USER, request.publicKey())) {
             throw ProblemException.invalid("public_key must be a user's public nkey (U…)");
+        }
+        if (request.password() && request.publicKey() != null) {
+            throw ProblemException.invalid("a password takes no public_key");
         }
         long longest = config.issue().maxTtl().toSeconds();
         if (request.ttlSeconds() == null || request.ttlSeconds() < 1 || request.ttlSeconds() > longest) {

@@ -7,6 +7,7 @@ import java.time.Instant;
  *
  * @param creds the whole credentials file when the key was made here, else null; not kept anywhere
  * @param shortPassword stands for the token over MQTT if it is a device's and the key was made here, else null
+ * @param password takes the place of {@code creds} if it was asked for, else null
  */
 public record Issued(
         String issuanceId,
@@ -16,4 +17,5 @@ public record Issued(
         Instant issuedAt,
         Instant expiresAt,
         SecretText creds,
-        SecretText shortPassword) {}
+        SecretText shortPassword,
+        SecretText password) {}

@@ -17,6 +17,9 @@ final class NodeReplies {
     /** The cluster version of 0.4.0, the first release that confines tenant-signed users. */
     private static final int CONFINING_VERSION = 10;
 
+    /** The cluster version of release 0.5.0. */
+    private static final int PASSWORD_VERSION = 11;
+
     private final ObjectMapper json;
 
     NodeReplies(ObjectMapper json) {
@@ -59,6 +62,17 @@ final class NodeReplies {
             return Optional.of(false);
         }
         return version == 0 || nodes.size() < expected ? Optional.empty() : Optional.of(true);
+    }
+
+    /** Whether identity replies show a node, running or down, that does not take issued passwords. */
+    boolean refusePasswords(List<byte[]> bodies) {
+        List<JsonNode> nodes = bodies.stream().map(this::parse).toList();
+        int version = nodes.stream()
+                .mapToInt(node -> node.path("cluster_version").asInt())
+                .max()
+                .orElse(0);
+        return (version > 0 && version < PASSWORD_VERSION)
+                || !nodes.stream().allMatch(node -> node.path("takes_passwords").asBoolean());
     }
 
     /** The figures in a {@code STATSZ} reply. A node without JetStream has zeros. */

@@ -189,6 +189,18 @@ public final class SystemConnection implements NodeClaims {
         return replies.supportTenantKeys(answers, expected);
     }
 
+    /** Whether a node is known to be too old for issued passwords. */
+    boolean refusesPasswords() {
+        return isConnected()
+                && replies.refusePasswords(gather(
+                        open(),
+                        "$SYS.REQ.SERVER.PING.IDZ",
+                        ownNodes,
+                        _ -> true,
+                        Math.max(1, nodes.size()),
+                        PING_LIMIT));
+    }
+
     /** The figures of the nodes that answer, sorted by name. */
     public List<NodeCapacity> capacities() {
         return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, _ -> true, Integer.MAX_VALUE, PING_LIMIT)

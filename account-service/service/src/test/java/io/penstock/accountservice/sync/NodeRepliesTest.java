@@ -24,6 +24,23 @@ class NodeRepliesTest {
         assertThat(supported(2, member(10))).isEmpty();
     }
 
+    @Test
+    void anOldNodeRefusesPasswordsEvenWhileItIsDown() {
+        assertThat(refusePasswords("{\"takes_passwords\":true,\"cluster_version\":10}"))
+                .isTrue();
+        assertThat(refusePasswords("{\"takes_passwords\":true}", member(0))).isTrue();
+        assertThat(refusePasswords("{\"takes_passwords\":true,\"cluster_version\":11}"))
+                .isFalse();
+        assertThat(refusePasswords()).isFalse();
+    }
+
+    private static boolean refusePasswords(String... replies) {
+        return new NodeReplies(new ObjectMapper())
+                .refusePasswords(Stream.of(replies)
+                        .map(reply -> reply.getBytes(StandardCharsets.UTF_8))
+                        .toList());
+    }
+
     private static String member(int clusterVersion) {
         return "{\"confines_tenants\":true,\"cluster_version\":" + clusterVersion + "}";
     }

@@ -68,8 +68,11 @@ public interface AccountService {
             RateLimits rateLimits,
             long ttlSeconds,
             String channel,
-            String issuedBy) {
+            String issuedBy,
+            Boolean password) {
         public IssueCommand {
+            // An account-service of 0.4.0 refuses the field, and null is not sent.
+            password = Boolean.TRUE.equals(password) ? password : null;
             rateLimits = nullIfUnlimited(rateLimits);
         }
     }
@@ -81,6 +84,7 @@ public interface AccountService {
             String jwt,
             String creds,
             String shortPassword,
+            String password,
             Instant issuedAt,
             Instant expiresAt) {
         @Override

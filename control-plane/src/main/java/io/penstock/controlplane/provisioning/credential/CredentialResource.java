@@ -53,6 +53,9 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class CredentialResource {
     static final String DELIVERED = "secret_already_delivered";
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(30);
+    private static final String FORMAT = "`password` is for software that cannot read a .creds file. ";
+    private static final String PASSWORD =
+            "For the format `password`; only in this answer. Send it as a token, or as the password of any user name.";
 
     private final Caller caller;
     private final AccountRepository accounts;
@@ -168,7 +171,13 @@ public class CredentialResource {
             @Doc("At most one JWT is issued for a user and this key, ever; later calls get its metadata "
                     + "with `code` secret_already_delivered.")
             @Size(min = 1, max = 255, message = "1 to 255 characters")
-            String issueKey) {}
+            String issueKey,
+
+            @Nullable
+            @Doc(
+                    value = FORMAT + "Default: `creds`.",
+                    values = {Issuing.CREDS, Issuing.PASSWORD})
+            String format) {}
 
     /** What to issue in the place of what was issued before. */
     @Schema(input = true)
@@ -189,7 +198,13 @@ public class CredentialResource {
             @Doc("At most one JWT is issued for a user and this key, ever; later calls get its metadata "
                     + "with `code` secret_already_delivered.")
             @Size(min = 1, max = 255, message = "1 to 255 characters")
-            String issueKey) {}
+            String issueKey,
+
+            @Nullable
+            @Doc(
+                    value = FORMAT + "Default: `password` if the user has only passwords, else `creds`.",
+                    values = {Issuing.CREDS, Issuing.PASSWORD})
+            String format) {}
 
     /** A user and its first JWT in one step. */
     @Schema(input = true, example = "{\"name\": \"first-app\"}")
@@ -218,7 +233,13 @@ public class CredentialResource {
                     value =
                             "Default 2160h (90 d), 1m to 8760h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
                     format = "duration-go")
-            String ttl) {}
+            String ttl,
+
+            @Nullable
+            @Doc(
+                    value = FORMAT + "Default: `creds`.",
+                    values = {Issuing.CREDS, Issuing.PASSWORD})
+            String format) {}
 
     /** The one answer that may hold a seed. */
     @Schema
@@ -230,13 +251,15 @@ public class CredentialResource {
 
             @Nullable
             @Doc("Whole text of a .creds file with the seed; only in this answer. Null when the key is "
-                    + "yours, and in a replay.")
+                    + "yours, for a password, and in a replay.")
             String creds,
 
             @Nullable
             @Doc("For an MQTT device: 26 characters that work as its password, like the JWT. Null for other users, "
                     + "when the key is yours, and in a replay.")
             String shortPassword,
+
+            @Nullable @Doc(PASSWORD) String password,
 
             @Nullable @Doc(value = "`secret_already_delivered` in a replay.", values = "secret_already_delivered")
             String code) {
@@ -246,6 +269,7 @@ public class CredentialResource {
                     result.jwt(),
                     result.creds(),
                     result.shortPassword(),
+                    result.password(),
                     result.jwt() == null ? DELIVERED : null);
         }
 
@@ -264,6 +288,8 @@ public class CredentialResource {
 
             @Nullable @Doc("Whole text of a .creds file with the seed; only in this answer.")
             String creds,
+
+            @Nullable @Doc(PASSWORD) String password,
 
             @Nullable @Doc(values = "secret_already_delivered")
             String code) {
@@ -372,7 +398,8 @@ public class CredentialResource {
     @Returns(status = 201, headers = "Location")
     public RestResponse<IssueResult> issue(@PathParam("user") String id, Body<IssueRequest> body) {
         IssueRequest form = body.read();
-        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
+        Issuing.Options options =
+                new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey(), form.format());
         return issueOnce(id, options, body, () -> issuing.issue(id, options));
     }
 
@@ -382,7 +409,7 @@ public class CredentialResource {
                 .plan(() -> commands.rolledBack(id, scope -> Outcome.of(issuing.planned(scope, id, options))))
                 .onceRequired(body)
                 .answer(result -> Answer.of(201, IssueResult.of(result))
-                        .replayedAs(new IssueResult(result.issuance(), null, null, null, DELIVERED))
+                        .replayedAs(new IssueResult(result.issuance(), null, null, null, null, DELIVERED))
                         .at("/v1/users/" + id + "/issuances"));
     }
 
@@ -400,7 +427,9 @@ public class CredentialResource {
             headers = {"ETag", "Location"})
     public RestResponse<IssueResult> rotate(@PathParam("user") String id, Body<RotateCredentialRequest> body) {
         RotateCredentialRequest form = body.read();
-        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
+        String format = form.format() == null && form.publicKey() == null ? issuing.formatOf(id) : form.format();
+        Issuing.Options options =
+                new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey(), format);
         Duration overlap = form.overlap() == null
                 ? Duration.ZERO
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 720h");
@@ -463,7 +492,7 @@ public class CredentialResource {
     public RestResponse<CredentialResult> createCredential(
             @PathParam("account") String account, Body<CredentialCreate> body) {
         CredentialCreate form = body.read();
-        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), null);
+        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), null, form.format());
         Users.Settings settings =
                 new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
         return commands.of(() -> {
@@ -472,7 +501,8 @@ public class CredentialResource {
                     String user = commands.commit(
                             account, scope -> Outcome.of(userChanges.create(scope, account, settings).id));
                     Issuing.Result result = issuing.issue(user, options);
-                    return new CredentialResult(result.user(), result.issuance(), result.jwt(), result.creds(), null);
+                    return new CredentialResult(
+                            result.user(), result.issuance(), result.jwt(), result.creds(), result.password(), null);
                 })
                 .plan(() -> {
                     DryRun.requireKey(KeyType.USER, "public_key", options.publicKey());
@@ -481,7 +511,7 @@ public class CredentialResource {
                 })
                 .onceRequired(body)
                 .answer(result -> Answer.of(201, result)
-                        .replayedAs(new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED))
+                        .replayedAs(new CredentialResult(result.user(), result.issuance(), null, null, null, DELIVERED))
                         .at("/v1/users/" + result.user().id()));
     }
 }

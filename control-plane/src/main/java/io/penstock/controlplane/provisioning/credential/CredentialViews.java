@@ -125,6 +125,7 @@ public class CredentialViews {
             @Doc(values = {"pending", "active", "expired", "revoked", "failed"})
             String state,
 
+            @Doc(values = {Issuing.CREDS, Issuing.PASSWORD}) String format,
             @Doc(values = {"console", "api"}) String channel,
             @Doc("Person who asked.") String issuedBy,
             Instant issuedAt,
@@ -231,6 +232,7 @@ public class CredentialViews {
                 row.userPublicKey,
                 row.jti,
                 state,
+                row.format,
                 row.channel,
                 row.issuedBy,
                 row.issuedAt,

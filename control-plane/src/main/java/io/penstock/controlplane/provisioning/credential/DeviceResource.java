@@ -379,7 +379,7 @@ public class DeviceResource {
             if (!created.group().synced()) {
                 reconciler.now(user.orgId, user.accountId);
             }
-            return issuing.issue(user.id, new Issuing.Options(null, null, null));
+            return issuing.issue(user.id, new Issuing.Options(null, null, null, null));
         } catch (RuntimeException failed) {
             caller.onResource(user.accountId, scope -> {
                 users.bury(scope, user.id, 0);

@@ -31,6 +31,9 @@ public class IssuanceEntity extends TenantEntity {
     /** pending, issued, revoked or failed; what is past its end shows as expired. */
     public String state;
 
+    /** creds or password. */
+    public String format = Issuing.CREDS;
+
     public String channel;
     public String issuedBy;
     public Instant issuedAt;

@@ -38,6 +38,9 @@ public class Issuing {
     static final Duration SHORTEST = Duration.ofMinutes(1);
     static final Duration LONGEST = Duration.ofDays(365);
 
+    static final String CREDS = "creds";
+    static final String PASSWORD = "password";
+
     private final CalloutRows callouts;
     private final Tenancy tenancy;
     private final UserRepository users;
@@ -90,7 +93,8 @@ public class Issuing {
             CredentialViews.Issuance issuance,
             String jwt,
             String creds,
-            String shortPassword) {
+            String shortPassword,
+            String password) {
         @Override
         public String toString() {
             return "Result[" + issuance.id() + "]";
@@ -98,7 +102,20 @@ public class Issuing {
     }
 
     /** What to issue; all may be null. */
-    record Options(String publicKey, Duration ttl, String issueKey) {}
+    record Options(String publicKey, Duration ttl, String issueKey, String format) {
+        Options {
+            if (format != null && !format.equals(CREDS) && !format.equals(PASSWORD)) {
+                throw ProblemException.invalid("format", "enum", "creds or password");
+            }
+            if (PASSWORD.equals(format) && publicKey != null) {
+                throw ProblemException.invalid("public_key", "conflict", "a password has no key; leave public_key out");
+            }
+        }
+
+        boolean isPassword() {
+            return PASSWORD.equals(format);
+        }
+    }
 
     private record Plan(UserEntity user, GroupEntity group, String issuanceId, Result delivered) {}
 
@@ -145,10 +162,13 @@ public class Issuing {
         if (user.disabled) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The user is disabled. Set disabled to false first.");
         }
+        if (user.edgeSite && options.isPassword()) {
+            throw ProblemException.invalid("format", "conflict", "an edge site needs a credentials file");
+        }
         Optional<IssuanceEntity> earlier =
                 options.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, options.issueKey());
         if (earlier.isPresent()) {
-            Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null);
+            Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null, null);
             return new Plan(user, null, earlier.get().id, delivered);
         }
         IssuanceEntity row = new IssuanceEntity();
@@ -160,6 +180,7 @@ public class Issuing {
         row.groupId = user.groupId;
         row.tags = user.tags;
         row.state = "pending";
+        row.format = options.isPassword() ? PASSWORD : CREDS;
         row.channel = channel(scope.principal());
         row.issuedBy = scope.principal().label();
         row.issuedAt = clock.instant();
@@ -196,7 +217,8 @@ public class Issuing {
                             plan.user().rateLimits,
                             life(plan.user(), options).toSeconds(),
                             channel(who),
-                            who.userId()));
+                            who.userId(),
+                            options.isPassword()));
             return settle(who, plan, issued);
         } catch (RuntimeException failed) {
             tenancy.onResource(who, plan.user().accountId, scope -> {
@@ -243,11 +265,30 @@ public class Issuing {
                             user.name,
                             "user_public_key",
                             issued.userPublicKey(),
+                            "format",
+                            row.format,
                             "seed_made_here",
                             issued.creds() != null));
             return new Result(
-                    views.user(user), views.issuance(row), issued.jwt(), issued.creds(), issued.shortPassword());
+                    views.user(user),
+                    views.issuance(row),
+                    issued.jwt(),
+                    issued.creds(),
+                    issued.shortPassword(),
+                    issued.password());
         });
+    }
+
+    /** The default of a rotation: a password if the user's credentials, revoked ones aside, are all passwords. */
+    String formatOf(String userId) {
+        List<String> formats = tenancy.onResource(
+                request.principal(),
+                userId,
+                _ -> issuances.open(userId).stream()
+                        .map(row -> row.format)
+                        .distinct()
+                        .toList());
+        return formats.equals(List.of(PASSWORD)) ? PASSWORD : CREDS;
     }
 
     /** The ids of what is good now, before a rotation. */
