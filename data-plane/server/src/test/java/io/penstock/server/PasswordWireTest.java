@@ -156,6 +156,19 @@ class PasswordWireTest {
     }
 
     @Test
+    void anEarlierRevocationOfAllUsersLeavesItConnected() throws Exception {
+        try (TestingNode.Client client = node.connect(field("pass", password))) {
+            client.send("SUB a 1\r\n");
+            client.ping();
+            push(claims(account)
+                    .revocations(Map.of("*", user.registered().issuedAt() - 1))
+                    .build());
+            client.send("PUB a 0\r\n\r\n");
+            assertThat(client.await("MSG")).isNotNull();
+        }
+    }
+
+    @Test
     void aPasswordDoesNotBypassACallout() throws Exception {
         assertEndedBy(withCallout(pair(KeyType.USER).publicKey()), VIOLATION, "must log in through");
     }

@@ -148,7 +148,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     }
 
     /** @param user null if its JWT is not cached; a tenant's is then taken to be dated as far ahead as it may be */
-    private static boolean isRevoked(Connection connection, UserClaims user, AccountClaims account) {
+    private boolean isRevoked(Connection connection, UserClaims user, AccountClaims account) {
         Identity identity = connection.identity();
         String key = user == null ? identity.user() : user.subject();
         if (identity.tenantSigned() && account.revocations().containsKey(key)) {
@@ -156,6 +156,10 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         }
         if (user != null) {
             return account.isRevoked(key, user.registered().issuedAt());
+        }
+        if (identity.jwt() == null) {
+            String password = connection.request().recordPassword(connection.type());
+            return account.isRevoked(key, accounts.devices().issuedAt(password));
         }
         return identity.tenantSigned()
                 && account.isRevoked(

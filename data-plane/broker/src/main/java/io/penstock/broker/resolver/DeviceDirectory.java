@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class DeviceDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceDirectory.class);
 
-    private record Entry(String key, String account, String passwordHash, String jwtHash, long expiresAt) {}
+    private record Entry(
+            String key, String account, String passwordHash, String jwtHash, long issuedAt, long expiresAt) {}
 
     private final AccountResolver resolver;
     private final Supplier<TrustChain> trust;
@@ -70,7 +71,7 @@ public final class DeviceDirectory {
             } catch (InvalidTokenException e) {
                 // Without an entry, the device would get the topics of its JWT back.
                 LOG.warn("device record {} is damaged, and its device is refused: {}", key, e.getMessage());
-                put(new Entry(key, "", "", DeviceRecord.hash(jwt.get()), Long.MAX_VALUE));
+                put(new Entry(key, "", "", DeviceRecord.hash(jwt.get()), 0, Long.MAX_VALUE));
             }
         }
         gone.forEach(this::remove);
@@ -116,6 +117,12 @@ public final class DeviceDirectory {
     public String accountOf(String password) {
         Entry entry = withPassword(password);
         return entry == null ? null : entry.account;
+    }
+
+    /** The second in which this password was issued, or 0 if it is unknown. Does not block. */
+    public long issuedAt(String password) {
+        Entry entry = withPassword(password);
+        return entry == null ? 0 : entry.issuedAt;
     }
 
     /** The user of the credential with this password. */
@@ -180,6 +187,7 @@ public final class DeviceDirectory {
                 user.account().intern(),
                 record.passwordHash(),
                 DeviceRecord.hash(jwt),
+                user.registered().issuedAt(),
                 user.registered().expiresAt()));
     }
 
