@@ -63,6 +63,8 @@
     <jctools.version>4.0.7</jctools.version>
     <jraft.version>1.4.1</jraft.version>
     <jnats.version>2.26.2</jnats.version>
+    <nats-spring.version>0.6.0-3.1</nats-spring.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <junit.version>6.0.3</junit.version>
     <kafka.version>4.4.0</kafka.version>

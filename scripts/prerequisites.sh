@@ -266,6 +266,7 @@ suite_tools() {
     upgrade) echo git && fault_tools ;;
     connectors) echo kcat rabbitmq ;;
     e2e | shots) echo chromium python git kcat mosquitto terraform ;;
+    applications) echo chromium python ;;
     recovery) echo chromium python pg_dump ;;
     regions | workers | deploy*) echo chromium python git ;;
   esac

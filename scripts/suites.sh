@@ -195,6 +195,13 @@ suite_workers() {
   (cd "$ROOT/tests/e2e" && npx playwright test --project=workers)
 }
 
+suite_applications() {
+  install_go_tools; install_browser; install_clients; short_lived_nodes
+  mvn_run -q -Dquick -f tests/e2e/applications/java/pom.xml compile dependency:build-classpath \
+    -DincludeScope=runtime -Dmdep.outputFile=target/classpath
+  (cd "$ROOT/tests/e2e" && npx playwright test --project=applications)
+}
+
 suite_shots() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && npm run shots)

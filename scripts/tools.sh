@@ -69,10 +69,11 @@ install_clients() {
   local e2e=$ROOT/tests/e2e
   install_browser_driver
   PENSTOCK_PYTHON=$TOOLS/python/bin/python
-  if ! "$PENSTOCK_PYTHON" -c 'import nats, confluent_kafka' 2>/dev/null; then
+  if ! [ -x "$PENSTOCK_PYTHON" ] || ! cmp -s "$e2e/requirements.txt" "$TOOLS/python/requirements.txt"; then
     say "Installing the Python client …"
     python3 -m venv "$TOOLS/python" >&2 && "$PENSTOCK_PYTHON" -m pip install -q -r "$e2e/requirements.txt" >&2 ||
       die "the Python client could not be installed; python3 with venv is needed"
+    cp "$e2e/requirements.txt" "$TOOLS/python"
   fi
   export PENSTOCK_PYTHON
 }

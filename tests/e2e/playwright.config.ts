@@ -30,6 +30,7 @@ export default defineConfig({
     // Needs a stack with two regions: npm run regions.
     { name: 'regions', testMatch: /.*\.regions\.ts/ },
     { name: 'workers', testMatch: /.*\.workers\.ts/ },
+    { name: 'applications', testMatch: /.*\.applications\.ts/ },
     { name: 'shots', testMatch: /.*\.shots\.ts/ },
   ],
 });

@@ -1,4 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -51,6 +52,14 @@ let known: Addresses | undefined;
 export function addresses(): Addresses {
   known ??= status();
   return known;
+}
+
+/** The client address of each node, in the order of their names. */
+export function nodeUrls(): string[] {
+  const { ports } = JSON.parse(readFileSync(join(home(), 'state.json'), 'utf8')) as {
+    ports: { nodes: { client: number }[] };
+  };
+  return ports.nodes.map(({ client }) => `nats://localhost:${client}`);
 }
 
 /** Points the helpers at an installation that is not a local stack. */

@@ -38,6 +38,12 @@ export class Tenant {
     return read<T>(answer);
   }
 
+  /** Changes an object, whatever its version. */
+  async change(path: string, data: object): Promise<void> {
+    const headers = { 'X-CSRF-Token': this.csrf, Origin: addresses().console, 'If-Match': '*' };
+    await expect(await this.page.request.patch(`${addresses().api}${path}`, { headers, data })).toBeOK();
+  }
+
   async delete(path: string): Promise<void> {
     const headers = { 'X-CSRF-Token': this.csrf, Origin: addresses().console, 'If-Match': '*' };
     await expect(await this.page.request.delete(`${addresses().api}${path}`, { headers })).toBeOK();

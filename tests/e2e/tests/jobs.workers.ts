@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { home, killUnderLoad, node } from '../support/stack.ts';
+import { killUnderLoad, node, nodeUrls } from '../support/stack.ts';
 import { apiTenant, expect, type Tenant, test } from '../support/tenants.ts';
 import {
   buildGoWorker,
@@ -28,10 +26,7 @@ test.beforeEach(async ({ browser }) => {
   await team.call('POST', `${account}/streams`, { name: 'JOBS', subjects: ['jobs.*'], num_replicas: 3 });
   await team.call('POST', `${account}/streams`, { name: 'DEAD', subjects: ['dead.*'], num_replicas: 3 });
   ({ leader } = (await team.call<{ cluster: { leader: string } }>('GET', stream)).cluster);
-  const { ports } = JSON.parse(readFileSync(join(home(), 'state.json'), 'utf8')) as {
-    ports: { nodes: { client: number }[] };
-  };
-  const all = ports.nodes.map(({ client }) => `nats://localhost:${client}`);
+  const all = nodeUrls();
   const after = (steps: number) => all[(NODES.indexOf(leader) + steps) % 3] ?? '';
   urls = { leader: after(0), second: after(1), third: after(2) };
 });

@@ -75,7 +75,7 @@ class TestCommandTest {
         assertThat(ran()).isNotEmpty().allMatch(line -> line.contains("seed=42") && !line.endsWith("sample=1"));
 
         Files.delete(root.resolve("ran"));
-        assertThat(run("export TEST_SAMPLE=16; run_tests shard 3", 0)).startsWith("Shard 3 of 3, seed 0.");
+        assertThat(run("export TEST_SAMPLE=16; run_tests shard 3", 0)).startsWith("Shard 3 of 4, seed 0.");
         assertThat(ran()).contains("compile seed=0 sample=1", "generated seed=0 sample=1");
     }
 
@@ -95,7 +95,7 @@ class TestCommandTest {
         run("for name in " + released + "; do test -n \"$(resolve_suites $name)\"; done", 0);
         assertThat(run("run_tests wrie", 2)).contains("there is no suite \"wrie\"");
         assertThat(run("run_tests ''", 2)).contains("is empty");
-        assertThat(run("run_tests shard 4", 2)).contains("from 1 to 3");
+        assertThat(run("run_tests shard 5", 2)).contains("from 1 to 4");
     }
 
     @Test
@@ -105,7 +105,7 @@ class TestCommandTest {
                 . "$ROOT/scripts/suites.sh"
                 for suite in $(tier_suites '.*'); do declare -F "suite_$suite" || die "no function for $suite"; done
                 resolve_suites $(table_rows paths | cut -d'|' -f2)
-                [ "$(tier_suites 'default|[1-3]|extra')" = "$(tier_suites '.*')" ]
+                [ "$(tier_suites 'default|[1-4]|extra')" = "$(tier_suites '.*')" ]
                 """, 0);
     }
 
@@ -116,7 +116,7 @@ class TestCommandTest {
         assertThat(run("run_tests shard 1 --from wire", 2)).contains("not part of this run");
 
         assertThat(run("run_tests all --from connectors", 0)).endsWith("Left out: the suites before connectors.\n");
-        assertThat(ran()).map(line -> line.split(" ")[0]).startsWith("compile", "connectors", "chaos");
+        assertThat(ran()).map(line -> line.split(" ")[0]).startsWith("compile", "connectors", "applications");
     }
 
     @Test

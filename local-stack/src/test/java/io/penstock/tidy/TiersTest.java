@@ -22,7 +22,7 @@ class TiersTest {
             Pattern.compile("(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b");
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"([^\"]*)\"\\)");
     private static final Pattern OTHER_TEST =
-            Pattern.compile(".*(_test\\.go|\\.(test|spec|journey|proof|regions|shots)\\.[a-z]+)");
+            Pattern.compile(".*(_test\\.go|\\.(test|spec|journey|proof|regions|workers|applications|shots)\\.[a-z]+)");
 
     private static List<Path> files;
     private static List<List<String>> suites;
