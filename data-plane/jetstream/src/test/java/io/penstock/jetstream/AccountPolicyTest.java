@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the control plane sets for an account: a minimum of replicas, deletion protection, and the audit of changes. */
@@ -50,6 +51,30 @@ class AccountPolicyTest {
         assertThat(error(c.create("BAD", -1, ""))).isEqualTo(10133);
         assertThat(c.create("BAD", 1, SINGLE.replace("true", "yes")).toString()).contains("penstock.single_replica");
         assertThat(c.create("BAD", 1, "\"persist_mode\":\"async\"").toString()).contains("penstock.single_replica");
+    }
+
+    @Test
+    void theDeclaredNumberChoosesTheReadersAndOutlastsTheMinimum() {
+        String direct = "\"allow_direct\":true";
+        TestingMembers c = cluster();
+        c.create("UNRECORDED", 3, direct);
+        c.limit(TestingNode.UNLIMITED.withPolicy(3, true));
+        assertThat(c.create("ONE", 1, direct).toString()).doesNotContain("declared");
+        c.create("THREE", 3, direct);
+        assertThat(replicas(c, c.update("ONE", 3, "ONE.>", direct))).isEqualTo(3);
+
+        for (int minimum : new int[] {3, 1}) {
+            c.limit(TestingNode.UNLIMITED.withPolicy(minimum, true));
+            assertThat(replicas(c, c.create("ONE", 1, direct))).isEqualTo(3);
+            assertThat(replicas(c, c.create("UNRECORDED", 1, direct))).isEqualTo(3);
+            assertThat(List.of("ONE", "UNRECORDED", "THREE"))
+                    .map(name -> Stream.of("n1", "n2", "n3")
+                            .filter(node -> c.router.subscribes(node, "$JS.API.DIRECT.GET." + name))
+                            .count())
+                    .containsExactly(1L, 1L, 3L);
+        }
+        assertThat(error(c.create("THREE", 1, direct))).isEqualTo(10058);
+        assertThat(replicas(c, c.update("ONE", 1, "ONE.>", direct))).isEqualTo(1);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.penstock.jetstream.TestingNodes.GROUP;
 import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.ReadMarks;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Node;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,7 +76,41 @@ class ReplicaReadsTest {
         assertThat(takesGets(slow)).isFalse();
 
         requireReplicas(1);
-        assertThat(takesGets(slow)).isTrue();
+        assertThat(takesGets(slow))
+                .as("a stream without a record may have been raised")
+                .isFalse();
+    }
+
+    @Test
+    void aLaggingFollowerMakesOnlyTheWriterWait() {
+        String slow = nodes.follower();
+        String old = newest();
+        nodes.cluster.run(3 * SECOND);
+        nodes.cluster.deafen(slow, GROUP);
+        write(5);
+
+        assertThat(get(slow, ReadMarks.ACKED, Long.toString(3 * SECOND))).isEqualTo(old);
+        assertThat(get(slow, ReadMarks.ACKED, "0", "Penstock-Consistency", "stale"))
+                .isEqualTo(old);
+        assertThat(get(slow, ReadMarks.ACKED, "soon")).isEqualTo(old);
+        nodes.cluster.loop(slow).schedule(SECOND, nodes::heal);
+        assertThat(get(slow, ReadMarks.ACKED, "0")).isEqualTo(newest());
+    }
+
+    @Test
+    void theLastReplicaAnswersANewConnectionButNoWriterWhoseAckItCannotCheck() {
+        String last = nodes.awaitLeader().name;
+        nodes.crash(nodes.follower(), false);
+        nodes.crash(nodes.follower(), false);
+        nodes.cluster.run(60 * SECOND);
+
+        assertThat(get(last, ReadMarks.CONNECTED, "0")).isEqualTo(newest());
+        assertThat(get(last, ReadMarks.ACKED, "0")).isEqualTo("503 No Leader");
+    }
+
+    @Test
+    void aWriterReadsItsWritesDuringAMove() {
+        assertNewestDuringAMove(ReadMarks.ACKED, "0");
     }
 
     @Test
@@ -96,6 +131,10 @@ class ReplicaReadsTest {
     @Test
     void underAMinimumOfReplicasEveryGetDuringAMoveShowsTheNewest() {
         requireReplicas(3);
+        assertNewestDuringAMove();
+    }
+
+    private void assertNewestDuringAMove(String... headers) {
         String old = nodes.awaitLeader().name;
         String next = nodes.follower();
         nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.OTHER, next), 20 * SECOND);
@@ -105,7 +144,7 @@ class ReplicaReadsTest {
         long end = nodes.cluster.now() + 4 * SECOND;
         while (nodes.cluster.now() < end) {
             write(1);
-            nodes.nodes.keySet().forEach(node -> assertThat(get(node)).isEqualTo(newest()));
+            nodes.nodes.keySet().forEach(node -> assertThat(get(node, headers)).isEqualTo(newest()));
         }
         assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
     }
@@ -113,7 +152,9 @@ class ReplicaReadsTest {
     @Test
     void aStreamsMetadataOverridesTheAccountsChoiceOfReaders() {
         for (boolean leader : new boolean[] {true, false}) {
-            requireReplicas(leader ? 1 : 3);
+            if (!leader) {
+                requireReplicas(3);
+            }
             nodes.create(
                     "T" + leader, "\"allow_direct\":true,\"metadata\":{\"penstock.leader_reads\":\"" + leader + "\"}");
             nodes.cluster.run(SECOND);

@@ -14,11 +14,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients in an account with the Free plan's claims, on three nodes. {@code -Dreads.rounds} sets the rounds of put and get
@@ -41,7 +46,7 @@ class FreeAccountWireTest {
 
     private static TestingIdentities identities;
 
-    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong acknowledgedToAny = new AtomicLong();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong oldValues = new AtomicLong();
     private final AtomicLong failedGets = new AtomicLong();
@@ -57,8 +62,12 @@ class FreeAccountWireTest {
     }
 
     private static void stream(String name, String settings) throws Exception {
+        stream(name, 1, settings);
+    }
+
+    private static void stream(String name, int declared, String settings) throws Exception {
         try (TestingClient client = nodes.connect(0, "a")) {
-            client.stream(name, "'num_replicas':1,'allow_direct':true" + settings);
+            client.stream(name, "'num_replicas':" + declared + ",'allow_direct':true" + settings);
         }
         nodes.awaitWhole(0, name, 3);
     }
@@ -93,6 +102,49 @@ class FreeAccountWireTest {
     }
 
     @Test
+    void theLimitOfSubscriptionsIsWordedSoThatEachLibraryLivesOn() throws IOException {
+        String jwt = identities.bearer(TestingIdentities.pair(KeyType.USER));
+        String subscriptions = IntStream.rangeClosed(0, 10_000)
+                .mapToObj(sid -> "A> SUB many " + sid)
+                .collect(Collectors.joining("\n"));
+        for (String language : List.of("python3", "go")) {
+            String prefix = language.equals("go") ? "" : "Permissions Violation: ";
+            String row = """
+                == limit
+                A> CONNECT {"verbose":false,"lang":"%s","jwt":"%s"}
+                %s
+                A< -ERR '%smaximum subscriptions exceeded'
+                """.formatted(language, jwt, subscriptions, prefix);
+            assertThat(WireRunner.play(
+                            WireRow.parse(row).getFirst(), nodes.node(0).port("nats")))
+                    .isEmpty();
+        }
+    }
+
+    /** Only measures. Run it with {@code -Dreads.seconds=10}, and PENSTOCK_BROKER for another broker. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1})
+    @EnabledIfSystemProperty(named = "reads.seconds", matches = "\\d+")
+    void rateOfPlainGets(int declared) throws Exception {
+        String stream = "RATE" + declared;
+        stream(stream, declared, "");
+        int seconds = Integer.getInteger("reads.seconds");
+        try (TestingClient client = nodes.connect((leader(stream) + 1) % 3, "a")) {
+            client.publish(stream, 1, 1);
+            for (int round = 1; round <= 4; round++) {
+                long gets = 0;
+                long end = System.nanoTime() + seconds * 1_000_000_000L;
+                while (System.nanoTime() < end) {
+                    Message got = client.nats().request("$JS.API.DIRECT.GET." + stream + "." + stream, null, PATIENCE);
+                    gets += got.isStatusMessage() ? 0 : 1;
+                }
+                System.out.printf(
+                        "declared %d, round %d: %d gets/s through a follower%n", declared, round, gets / seconds);
+            }
+        }
+    }
+
+    @Test
     void aBackupWithTheGoClientsDefaultConsumerIsRestored() throws Exception {
         stream("BACK", ",'retention':'interest'");
         String backup = directory.resolve("backup").toString();
@@ -121,13 +173,15 @@ class FreeAccountWireTest {
         }
     }
 
-    @Test
-    void noGetShowsAnOldValueWhileNodesFreezeAndLeadersChange() throws Exception {
-        underLoad("FAULTS", ROUNDS, ATTEMPT, () -> {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void noGetShowsAnOldValueWhileNodesFreezeAndLeadersChange(int declared) throws Exception {
+        String stream = "FAULTS" + declared;
+        underLoad(stream, declared, ROUNDS, ATTEMPT, () -> {
             do {
-                freeze((leader("FAULTS") + 1) % 3);
-                stepDown("FAULTS");
-                freeze(leader("FAULTS"));
+                freeze(stream, (leader(stream) + 1) % 3);
+                stepDown(stream);
+                freeze(stream, leader(stream));
                 awaitRounds(ROUNDS / 4);
             } while (completed.get() < 3L * ROUNDS);
         });
@@ -135,11 +189,13 @@ class FreeAccountWireTest {
         assertThat(oldValues).hasValue(0);
     }
 
-    @Test
-    void noGetFailsInAPlannedChangeOfLeader() throws Exception {
-        underLoad("PLANNED", 0, PATIENCE, () -> {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void noGetFailsInAPlannedChangeOfLeader(int declared) throws Exception {
+        String stream = "PLANNED" + declared;
+        underLoad(stream, declared, 0, PATIENCE, () -> {
             awaitRounds(100);
-            stepDown("PLANNED");
+            stepDown(stream);
         });
 
         assertThat(failedGets).hasValue(0);
@@ -150,16 +206,17 @@ class FreeAccountWireTest {
         void inject() throws Exception;
     }
 
-    private void underLoad(String stream, int rounds, Duration timeout, Faults faults) throws Exception {
-        stream(stream, ",'max_msgs_per_subject':1");
+    private void underLoad(String stream, int declared, int rounds, Duration timeout, Faults faults) throws Exception {
+        stream(stream, declared, ",'max_msgs_per_subject':1");
         try (TestingClient first = nodes.connect(0, "a");
                 TestingClient second = nodes.connect(1, "a");
                 TestingClient third = nodes.connect(2, "a")) {
             List<CompletableFuture<Void>> running = new ArrayList<>();
             for (TestingClient client : List.of(first, second, third)) {
+                AtomicLong acknowledged = declared == 1 ? acknowledgedToAny : new AtomicLong();
                 for (int i = 0; i < CLIENTS_PER_NODE; i++) {
                     running.add(CompletableFuture.runAsync(
-                            () -> putAndGet(client, stream, rounds / CLIENTS_PER_NODE, timeout),
+                            () -> putAndGet(client, acknowledged, stream, rounds / CLIENTS_PER_NODE, timeout),
                             Thread::startVirtualThread));
                 }
             }
@@ -173,8 +230,8 @@ class FreeAccountWireTest {
         System.out.printf("%s: %s rounds, %s old values, %s failed gets%n", stream, completed, oldValues, failedGets);
     }
 
-    /** Each get must show at least what was acknowledged to any client before it was sent. */
-    private void putAndGet(TestingClient client, String stream, int rounds, Duration timeout) {
+    /** Each get must show at least what was in {@code acknowledged} before it was sent. */
+    private void putAndGet(TestingClient client, AtomicLong acknowledged, String stream, int rounds, Duration timeout) {
         for (int done = 0; done < rounds || disturbing.get(); ) {
             long put = client.request(stream, null, "x", timeout).path("seq").asLong();
             long floor = acknowledged.accumulateAndGet(put, Math::max);
@@ -199,14 +256,14 @@ class FreeAccountWireTest {
     }
 
     /** Stops a node's process until the others have gone on without it. */
-    private void freeze(int node) throws Exception {
+    private void freeze(String stream, int node) throws Exception {
         nodes.node(node).signal("STOP");
         try {
             awaitRounds(200);
         } finally {
             nodes.node(node).signal("CONT");
         }
-        nodes.awaitWhole(node, "FAULTS", 3);
+        nodes.awaitWhole(node, stream, 3);
     }
 
     private void stepDown(String stream) throws Exception {

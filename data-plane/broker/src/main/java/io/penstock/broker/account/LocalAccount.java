@@ -143,7 +143,11 @@ public final class LocalAccount implements RoutingAccount {
             return;
         }
         for (Connection one : connections.excess(limits)) {
-            one.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+            String language =
+                    isManaged() && one.request() != null ? one.request().language() : null;
+            one.close(
+                    ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
+                    ErrorText.limit(ErrorText.ACCOUNT_CONNECTIONS, language));
         }
     }
 

@@ -7,6 +7,7 @@ import io.penstock.broker.hold.HoldTicker;
 import io.penstock.broker.hold.WorkerHolds;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.reads.AckTimes;
 import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.RoutingAccount;
@@ -27,6 +28,9 @@ public final class ClientConnection extends UserConnection {
     private static final Set<String> THREADED_CLIENTS = Set.of("go", "java");
 
     public final ClientSession session;
+
+    /** Null on a node without a cluster. */
+    final AckTimes acks = context.node().identity().cluster() == null ? null : new AckTimes(System::nanoTime);
 
     final WorkerHolds workerHolds;
     private final HoldTicker holdTicker;
@@ -72,6 +76,9 @@ public final class ClientConnection extends UserConnection {
         Outbox outbox = from.outbox(this);
         if (tracksReplies && !message.replySlice().isEmpty()) {
             outbox.addReply(message.reply(), message.answerAuthority(account()));
+        }
+        if (acks != null) {
+            acks.delivered(message.content());
         }
         ClientEncoder.write(outbox, message, subject, subscription.sidField(), headers);
         ProtocolTrace tracing = trace;
@@ -122,6 +129,14 @@ public final class ClientConnection extends UserConnection {
         if (sub.max() > 0 && sub.delivered() >= sub.max()) {
             sub.remove();
         }
+    }
+
+    @Override
+    protected byte[] errorLine(String text) {
+        boolean limit = text.startsWith(ErrorText.SUBSCRIPTIONS)
+                && account() != null
+                && account().isManaged();
+        return ErrorText.line(limit ? ErrorText.limit(text, request().language()) : text);
     }
 
     @Override

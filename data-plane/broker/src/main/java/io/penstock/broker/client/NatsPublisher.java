@@ -87,6 +87,9 @@ final class NatsPublisher implements Consumer<byte[]> {
         if (connection.workerHolds.held() > 0 && message.subjectSlice().startsWith(ACK)) {
             connection.workerHolds.answered(message.subject(), message.payload());
         }
+        if (connection.acks != null && !message.replySlice().isEmpty()) {
+            connection.acks.mark(message.subjectSlice(), message.content());
+        }
         int receivers = publisher.route(message);
         if (receivers == 0) {
             publisher.countUnrouted(message.subjectSlice());

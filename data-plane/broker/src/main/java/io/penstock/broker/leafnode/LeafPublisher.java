@@ -8,6 +8,7 @@ import io.penstock.broker.client.SubscriptionMemory;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.reads.AckTimes;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.AuthorityRules;
@@ -130,6 +131,9 @@ final class LeafPublisher {
                 if (message.headersLength() > 0 && !account.isSystem()) {
                     MqttMarks.clearQueued(message.content().headers());
                     ForeignHeaders.confine(message.content(), account.name());
+                }
+                if (!message.replySlice().isEmpty() && link.context.identity().cluster() != null) {
+                    AckTimes.markUnknown(message.subjectSlice(), message.content());
                 }
                 router.route(message);
             }

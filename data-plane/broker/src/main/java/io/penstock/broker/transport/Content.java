@@ -112,6 +112,11 @@ public final class Content {
         return headers.length() + payload.length();
     }
 
+    /** Null for a large payload that was left in the read buffer. */
+    public Slice payloadInArray() {
+        return source == null ? payload : null;
+    }
+
     public void copyPayload(byte[] target, int at) {
         if (source == null) {
             payload.copyTo(target, at);

@@ -46,6 +46,11 @@ public final class ErrorText {
         return language != null && STRICT_LANGUAGES.contains(language) ? "Permissions Violation: " + text : text;
     }
 
+    /** As {@link #cutOff}, for the errors of limits, which nats.go knows. */
+    public static String limit(String text, String language) {
+        return "go".equals(language) ? text : cutOff(text, language);
+    }
+
     public static byte[] line(String text) {
         return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);
     }

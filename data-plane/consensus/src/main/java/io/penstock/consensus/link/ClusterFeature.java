@@ -62,6 +62,8 @@ public enum ClusterFeature {
     WORKER_SETTINGS(10),
     /** Patterns with ECMAScript's names of Unicode properties. */
     UNICODE_PROPERTIES(11),
+    /** Streams note the number of replicas that they were declared with. */
+    DECLARED_REPLICAS(11),
     /** The acks of held messages that name their consumer's generation. */
     HOLD_ACKS(11);
 

@@ -29,16 +29,33 @@ public final class ReplicaCount {
                 : asked.toBuilder().numReplicas(replicas).build();
     }
 
+    /** Whether the account's settings raise streams, or may have done so earlier. */
+    public static boolean mayRaise(JetStreamLimits limits) {
+        return limits != null && (limits.managed() || limits.raisesReplicas());
+    }
+
+    /** Whether a create may be the one that made a stream which was raised, whatever the minimum is now. */
+    public static boolean repeats(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
+        int declared = DeclaredReplicas.of(existing);
+        int wanted = asked.numReplicas();
+        return wanted >= 0
+                && wanted < existing.numReplicas()
+                && !SINGLE_REPLICA.isSet(asked)
+                && (declared == DeclaredReplicas.UNKNOWN ? mayRaise(limits) : declared == Math.max(1, wanted));
+    }
+
     /**
-     * Whether only the leader answers direct gets. Under a minimum, any stream may have been declared with one replica,
-     * and its clients then expect the latest value.
+     * Whether only the leader answers direct gets. The clients of a stream that was, or may have been, declared with one
+     * replica expect the latest value.
      *
      * @param limits null while the account is not enabled
      */
     public static boolean readsAtLeader(JetStreamLimits limits, StreamConfig stream) {
-        return stream.metadata().containsKey(LEADER_READS.key())
-                ? LEADER_READS.isSet(stream)
-                : limits != null && limits.minReplicas() > 1;
+        if (stream.metadata().containsKey(LEADER_READS.key())) {
+            return LEADER_READS.isSet(stream);
+        }
+        int declared = DeclaredReplicas.of(stream);
+        return declared == DeclaredReplicas.UNKNOWN ? mayRaise(limits) : declared == 1;
     }
 
     private static int of(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {

@@ -5,8 +5,10 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.ReplicatedLog.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Whether a replica is close enough to its leader to answer reads. A follower finds out by asking the leader for its
@@ -27,6 +29,7 @@ public final class Freshness {
     private final GroupLoop loop;
     private final ReplicatedLog log;
     private final Runnable changed;
+    private final List<Consumer<Boolean>> waiters = new ArrayList<>();
     private Role role = Role.STOPPED;
 
     /** Read by other threads too. */
@@ -54,6 +57,26 @@ public final class Freshness {
 
     public boolean current() {
         return current;
+    }
+
+    /** Whether everything acknowledged before this moment of the steady clock is known to be applied here. */
+    public boolean hasAllUntil(long moment) {
+        return (current && caughtUpAt >= moment) || (role == Role.LEADER && log.holdsLease());
+    }
+
+    /** Whether this replica has neither a leader nor a majority in reach. */
+    public boolean isCutOff() {
+        return role == Role.CANDIDATE && log instanceof RaftGroup group && lacksQuorum(group);
+    }
+
+    /** Asks the leader now, or joins the question under way. {@code done} hears whether this follower caught up. */
+    public void refresh(Consumer<Boolean> done) {
+        if (role == Role.FOLLOWER && log instanceof RaftGroup group) {
+            waiters.add(done);
+            ask(group, loop.steady());
+        } else {
+            done.accept(false);
+        }
     }
 
     public void roleChanged(Role next) {
@@ -99,6 +122,9 @@ public final class Freshness {
                 caughtUpAt = now;
                 set(loop.steady() - now < MOST_BEHIND_NANOS);
             }
+            List<Consumer<Boolean>> waited = List.copyOf(waiters);
+            waiters.clear();
+            waited.forEach(done -> done.accept(failure == null));
         });
     }
 

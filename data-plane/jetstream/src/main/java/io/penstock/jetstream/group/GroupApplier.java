@@ -354,6 +354,11 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     }
 
     @Override
+    public Freshness freshness() {
+        return freshness;
+    }
+
+    @Override
     public boolean current() {
         return freshness.current() && !stopped;
     }

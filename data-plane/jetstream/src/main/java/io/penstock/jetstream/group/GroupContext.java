@@ -62,6 +62,8 @@ public interface GroupContext {
     /** Whether this replica is close enough to the leader to answer reads. */
     boolean current();
 
+    Freshness freshness();
+
     /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
     boolean replicasUpToDate();
 

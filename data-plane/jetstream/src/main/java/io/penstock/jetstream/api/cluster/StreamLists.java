@@ -16,6 +16,7 @@ import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
@@ -150,7 +151,7 @@ public final class StreamLists {
                 .toList();
         String group = SoloNames.node(stream.group()) == null ? stream.group() : "";
         StreamInfo info = new StreamInfo(
-                stream.config(),
+                DeclaredReplicas.hide(stream.config()),
                 GoTime.instant(stream.created()),
                 null,
                 options.domain(),

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.request;
 
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.ReplicaCount;
@@ -13,6 +14,7 @@ import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 
 /** Adjusts a requested stream configuration to the account's settings, before the general rules check it. */
@@ -26,14 +28,17 @@ public final class AccountPolicy {
      */
     public static StreamConfig create(HostedAccount account, StreamConfig existing, StreamConfig asked) {
         MetadataFlag.check(asked);
-        StreamConfig config = withPromotion(account, existing, withReplicas(account, existing, asked), false);
+        StreamConfig sized = existing != null && ReplicaCount.repeats(account.limits(), existing, asked)
+                ? asked.toBuilder().numReplicas(existing.numReplicas()).build()
+                : withReplicas(account, existing, asked);
+        StreamConfig config = withPromotion(account, existing, sized, false);
         if (existing != null) {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
             }
-            config = withArchive(existing, config);
+            return DeclaredReplicas.set(withArchive(existing, config), DeclaredReplicas.of(existing));
         }
-        return config;
+        return withDeclared(account, config, Math.max(1, asked.numReplicas()));
     }
 
     /**
@@ -42,7 +47,9 @@ public final class AccountPolicy {
      */
     public static StreamConfig restore(ApiCall call, StreamConfig given) {
         HostedAccount account = call.account();
-        StreamConfig config = create(account, null, given);
+        // A backup has the raised number, so only its own record counts.
+        int declared = given.numReplicas() <= 1 ? 1 : DeclaredReplicas.of(given);
+        StreamConfig config = withDeclared(account, create(account, null, given), declared);
         if (!call.management()) {
             checkFormerName(account, config);
             return config;
@@ -86,7 +93,20 @@ public final class AccountPolicy {
             config = withArchive(before, config);
         }
         config = MetadataFlag.FAILOVER.inherit(before, config);
+        config = withDeclared(
+                call.account(), config, DeclaredReplicas.afterUpdate(before, asked.numReplicas(), call.management()));
         return withPromotion(call.account(), before, config, Promotion.isMadeBy(before, asked));
+    }
+
+    /** A failover mirror gets no record, because it will serve the clients that declared its origin. */
+    private static StreamConfig withDeclared(HostedAccount account, StreamConfig config, int declared) {
+        Assignments assignments = account.host().assignments();
+        boolean noted = assignments != null
+                && assignments.supports(ClusterFeature.DECLARED_REPLICAS)
+                && ReplicaCount.mayRaise(account.limits())
+                && !Failover.isMirror(config)
+                && !MqttStreams.isMqtt(config.name());
+        return DeclaredReplicas.set(config, noted ? declared : DeclaredReplicas.UNKNOWN);
     }
 
     private static StreamConfig withArchive(StreamConfig existing, StreamConfig asked) {

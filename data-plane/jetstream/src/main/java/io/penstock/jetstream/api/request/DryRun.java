@@ -1,8 +1,10 @@
 package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Map;
 
 /**
@@ -45,7 +47,9 @@ public final class DryRun {
             return false;
         }
         ObjectNode fields = JetStreamJson.object();
-        fields.set("config", JetStreamJson.tree(config));
+        fields.set(
+                "config",
+                JetStreamJson.tree(config instanceof StreamConfig stream ? DeclaredReplicas.hide(stream) : config));
         Responder.ok(call, type, fields);
         return true;
     }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.failover.FailoverMirror;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
@@ -70,7 +71,7 @@ public final class Views {
             boolean leader,
             Map<String, Long> subjects,
             List<Long> deleted) {
-        StreamConfig config = ClusterViews.config(group, machine);
+        StreamConfig config = DeclaredReplicas.hide(ClusterViews.config(group, machine));
         Assignments.Desired desired = ClusterViews.desired(group, machine);
         ClusterInfo cluster = cluster(group, leader);
         if (versions) {

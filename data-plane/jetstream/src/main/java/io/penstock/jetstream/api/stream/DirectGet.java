@@ -29,7 +29,7 @@ public final class DirectGet {
     private static final String LINEARIZABLE = "linearizable";
 
     private final JetStreamOptions options;
-    private final LeaderReads leaderReads = new LeaderReads(this::answer);
+    private final WaitingGets waitingGets = new WaitingGets(this::answer);
 
     public DirectGet(JetStreamOptions options) {
         this.options = options;
@@ -47,7 +47,7 @@ public final class DirectGet {
             return;
         }
         boolean linearizable = LINEARIZABLE.equals(call.consistency());
-        if (!linearizable && leaderReads.take(call, tokens)) {
+        if (!linearizable && waitingGets.take(call, tokens)) {
             return;
         }
         GroupContext group = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
