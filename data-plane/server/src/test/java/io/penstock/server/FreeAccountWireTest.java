@@ -3,6 +3,7 @@ package io.penstock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Message;
+import io.nats.client.Subscription;
 import io.penstock.claims.KeyType;
 import io.penstock.testkit.WireRow;
 import io.penstock.testkit.WireRunner;
@@ -140,6 +141,21 @@ class FreeAccountWireTest {
                 }
                 System.out.printf(
                         "declared %d, round %d: %d gets/s through a follower%n", declared, round, gets / seconds);
+            }
+        }
+    }
+
+    @Test
+    void aGetTellsTheReplicaOfItsClientsPublishOrPurge() throws Exception {
+        stream("MARKED", 3, "");
+        String get = "$JS.API.DIRECT.GET.MARKED.MARKED";
+        for (String write : List.of("MARKED", "$JS.API.STREAM.PURGE.MARKED")) {
+            try (TestingClient client = nodes.connect((leader("MARKED") + 1) % 3, "a")) {
+                Subscription gets = client.nats().subscribe(get);
+                assertThat(client.request(write, null, "", PATIENCE).has("error"))
+                        .isFalse();
+                client.nats().publish(get, "_INBOX.marked", new byte[0]);
+                assertThat(gets.nextMessage(PATIENCE).getHeaders().keySet()).containsExactly("Penstock-Acked");
             }
         }
     }
