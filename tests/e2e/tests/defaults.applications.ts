@@ -92,3 +92,18 @@ test('a history set by REST stays when nats.go declares the bucket again', async
   expect(await declare(login)).toEqual(['history: c a b c a b c']);
   await close();
 });
+
+test('nats.go runs with a password or a token instead of the file', async ({ browser }) => {
+  const { login, tenant, close } = await freeAccount(browser);
+  const { password } = await tenant.call<{ password: string }>('POST', `/accounts/${tenant.account}/credentials`, {
+    name: 'legacy',
+    format: 'password',
+  });
+  const application = APPLICATIONS['nats.go with jetstream'];
+  const runAs = (user: string) => application.run({ NATS_URL: login.NATS_URL.replace('//', `//${user}@`) });
+
+  expect(await runAs(`legacy:${password}`)).toEqual(allRead(application));
+  expect(await runAs(password)).toEqual(allRead(application));
+  await expect(runAs('legacy:wrong')).rejects.toThrow(/Authorization Violation/i);
+  await close();
+});

@@ -130,7 +130,7 @@ async def main(name: str) -> None:
         "many-listings": many_listings,
     }
     nc = await nats.connect(
-        os.environ["NATS_URL"], user_credentials=os.environ.get("NATS_CREDS")
+        os.environ["NATS_URL"], user_credentials=os.environ["NATS_CREDS"]
     )
     await programs[name](nc)
     await nc.flush()
