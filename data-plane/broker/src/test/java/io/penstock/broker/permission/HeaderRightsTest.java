@@ -24,6 +24,7 @@ class HeaderRightsTest {
     void aHeaderNeedsTheRightToWhatItRemoves(String line, String allow, String deny, String denied) {
         PublishRights rights = new PublishRights(true, List.of(allow), List.of(deny));
         StreamSubjects stream = new StreamSubjects("A", List.of("a.*"));
-        assertThat(HeaderRights.denied("NATS/1.0\r\n" + line + "\r\n\r\n", stream, rights, PublishRights.NONE)).isEqualTo(denied);
+        assertThat(HeaderRights.denied("NATS/1.0\r\n" + line + "\r\n\r\n", stream, rights, PublishRights.NONE))
+                .isEqualTo(denied);
     }
 }
