@@ -161,6 +161,15 @@ class FreeAccountWireTest {
     }
 
     @Test
+    void anApplicationsSubjectThatLooksLikeAGetIsNotMarked() throws Exception {
+        try (TestingClient client = nodes.connect(0, "a")) {
+            Subscription requests = client.nats().subscribe("http.>");
+            client.nats().publish("http.DIRECT.GET.users", "_INBOX.plain", new byte[0]);
+            assertThat(requests.nextMessage(PATIENCE).hasHeaders()).isFalse();
+        }
+    }
+
+    @Test
     void aBackupWithTheGoClientsDefaultConsumerIsRestored() throws Exception {
         stream("BACK", ",'retention':'interest'");
         String backup = directory.resolve("backup").toString();

@@ -13,6 +13,7 @@ import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Passes a parsed PUB to {@link Publisher}, and adds traces, +OK and "no responders". On the connection's loop. */
 final class NatsPublisher implements Consumer<byte[]> {
@@ -23,11 +24,13 @@ final class NatsPublisher implements Consumer<byte[]> {
     private final ClientConnection connection;
     private final ProtocolParser parsed;
     private final Publisher publisher;
+    private final Predicate<String> imported;
 
     NatsPublisher(ClientConnection connection, ProtocolParser parsed) {
         this.connection = connection;
         this.parsed = parsed;
         this.publisher = connection.publisher;
+        this.imported = subject -> publisher.account().graph().importsService(subject);
     }
 
     @Override
@@ -88,7 +91,7 @@ final class NatsPublisher implements Consumer<byte[]> {
             connection.workerHolds.answered(message.subject(), message.payload());
         }
         if (connection.acks != null && !message.replySlice().isEmpty()) {
-            connection.acks.mark(message.subjectSlice(), message.content());
+            connection.acks.mark(message.subjectSlice(), message.content(), imported);
         }
         int receivers = publisher.route(message);
         if (receivers == 0) {

@@ -26,6 +26,7 @@ import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,7 @@ final class LeafPublisher {
 
     private LinkTerms terms;
     private LocalAccount account;
+    private final Predicate<String> imported = subject -> account.graph().importsService(subject);
     private AccountLane counters;
     private byte[] cluster;
     private PublishGuard guard;
@@ -133,7 +135,7 @@ final class LeafPublisher {
                     ForeignHeaders.confine(message.content(), account.name());
                 }
                 if (!message.replySlice().isEmpty() && link.context.identity().cluster() != null) {
-                    AckTimes.markUnknown(message.subjectSlice(), message.content());
+                    AckTimes.markUnknown(message.subjectSlice(), message.content(), imported);
                 }
                 router.route(message);
             }

@@ -9,6 +9,7 @@ import io.penstock.broker.transport.Slice;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Notes when streams last acknowledged something to one connection, and puts that on its direct gets. Streams share a few
@@ -21,6 +22,7 @@ public final class AckTimes {
     /** A replica that is further behind than this, and reaches a majority, takes no gets. */
     private static final long YOUNG_NANOS = 15_000_000_000L;
 
+    private static final byte[] JETSTREAM = "$JS.".getBytes(US_ASCII);
     private static final byte[] GET = ".DIRECT.GET.".getBytes(US_ASCII);
     private static final byte[] PUBLISH_ACK = "{\"stream\":\"".getBytes(US_ASCII);
     private static final byte[] TYPED = "{\"type\":\"".getBytes(US_ASCII);
@@ -59,9 +61,13 @@ public final class AckTimes {
         times.accumulateAndGet(slot, nanoTime.getAsLong() - connected, Math::max);
     }
 
-    /** Adds a header of {@link ReadMarks} to a direct get under any API prefix, and leaves other requests alone. */
-    public void mark(Slice subject, Content request) {
-        int name = startOfName(subject);
+    /**
+     * Adds a header of {@link ReadMarks} to a direct get, and leaves other requests alone.
+     *
+     * @param imported whether a service import takes a subject; an imported API can have any prefix
+     */
+    public void mark(Slice subject, Content request, Predicate<String> imported) {
+        int name = startOfName(subject, imported);
         if (name < 0) {
             return;
         }
@@ -73,8 +79,8 @@ public final class AckTimes {
     }
 
     /** As {@link #mark}, for a client behind a leaf link, whose acknowledgements may have taken another link. */
-    public static void markUnknown(Slice subject, Content request) {
-        if (startOfName(subject) >= 0) {
+    public static void markUnknown(Slice subject, Content request, Predicate<String> imported) {
+        if (startOfName(subject, imported) >= 0) {
             add(request, ReadMarks.CONNECTED, 0);
         }
     }
@@ -83,11 +89,11 @@ public final class AckTimes {
         request.setHeaders(HeaderBlock.with(request.headers().toArray(), header, Long.toString(age)));
     }
 
-    private static int startOfName(Slice subject) {
+    private static int startOfName(Slice subject, Predicate<String> imported) {
         for (int i = 0; i + GET.length < subject.length(); i++) {
             int at = subject.offset() + i;
             if (subject.at(i + 1) == 'D' && Arrays.equals(subject.bytes(), at, at + GET.length, GET, 0, GET.length)) {
-                return i + GET.length;
+                return subject.startsWith(JETSTREAM) || imported.test(subject.text()) ? i + GET.length : -1;
             }
         }
         return -1;

@@ -24,6 +24,7 @@ class AckTimesTest {
         assertThat(headers("imported.DIRECT.GET.A")).contains("Penstock-Acked: 7\r\n");
         assertThat(headers("$JS.API.DIRECT.GET.B.key")).isEmpty();
         assertThat(headers("$JS.API.STREAM.INFO.A")).isEmpty();
+        assertThat(headers("orders.DIRECT.GET.A")).isEmpty();
     }
 
     @ParameterizedTest
@@ -37,7 +38,7 @@ class AckTimesTest {
         Slice slice = new Slice();
         slice.set(subject.getBytes(UTF_8));
         Content request = content("");
-        acks.mark(slice, request);
+        acks.mark(slice, request, text -> text.startsWith("imported."));
         return request.headers().text();
     }
 
