@@ -5,6 +5,7 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.ReadMarks;
 import io.penstock.jetstream.TestingNode.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,22 @@ class ClusterSourcingTest {
         cluster.nodes.run(2 * SECOND);
         assertThat(cluster.info("M").at("/state/messages").asInt()).isEqualTo(2);
         assertThat(answeredBy()).isEqualTo("O");
+    }
+
+    @Test
+    void answersAWriterOnlyIfItWasCompleteAfterTheWrite() {
+        String originNode = mirrorOfAStreamOnOneNode();
+        // The origin's node must not lead the mirror, because a new leader does not know when it was complete.
+        for (int tries = 0; cluster.info("M").at("/cluster/leader").asText().equals(originNode); tries++) {
+            assertThat(tries).isLessThan(5);
+            cluster.api("STREAM.LEADER.STEPDOWN.M", "");
+            cluster.nodes.run(3 * SECOND);
+        }
+        cluster.crash(originNode, true);
+        cluster.nodes.run(20 * SECOND);
+
+        assertThat(answeredBy(ReadMarks.ACKED, Long.toString(30 * SECOND))).isEqualTo("M");
+        assertThat(answeredBy(ReadMarks.ACKED, Long.toString(20 * SECOND))).isEqualTo("503");
     }
 
     @Test

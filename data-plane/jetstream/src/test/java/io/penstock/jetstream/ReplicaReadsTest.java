@@ -98,6 +98,18 @@ class ReplicaReadsTest {
     }
 
     @Test
+    void aStuckFollowerPassesItsWritersGetsOn() {
+        String stuck = nodes.follower();
+        nodes.cluster.deafen(stuck, GROUP);
+        write(5);
+
+        assertThat(get(stuck, ReadMarks.ACKED, "0")).isEqualTo(newest());
+        assertThat(takesGets(stuck)).isFalse();
+        nodes.heal();
+        assertOnlyTheNewestUntilItTakesGets(stuck);
+    }
+
+    @Test
     void theLastReplicaAnswersANewConnectionButNoWriterWhoseAckItCannotCheck() {
         String last = nodes.awaitLeader().name;
         nodes.crash(nodes.follower(), false);

@@ -24,6 +24,9 @@ public final class Freshness {
     /** A follower that has not caught up with the leader for so long answers no reads. */
     private static final long MOST_BEHIND_NANOS = 10_000_000_000L;
 
+    /** Longer than a follower takes to notice that its leader is gone. */
+    private static final long STUCK_NANOS = 2_500_000_000L;
+
     private final boolean replicated;
     private final BooleanSupplier expelled;
     private final GroupLoop loop;
@@ -116,11 +119,18 @@ public final class Freshness {
             return;
         }
         asking = true;
+        String leader = log.leader();
         var _ = group.readIndex().whenComplete((index, failure) -> {
             asking = false;
             if (failure == null && role == Role.FOLLOWER) {
                 caughtUpAt = now;
                 set(loop.steady() - now < MOST_BEHIND_NANOS);
+            } else if (role == Role.FOLLOWER
+                    && !waiters.isEmpty()
+                    && leader.equals(log.leader())
+                    && loop.steady() - now > STUCK_NANOS) {
+                // The leader lives and this replica is stuck, so the others take the waiting gets.
+                set(false);
             }
             List<Consumer<Boolean>> waited = List.copyOf(waiters);
             waiters.clear();

@@ -2,6 +2,7 @@ package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -24,6 +25,9 @@ public final class MirrorReads {
     /** A mirror that is known to miss more messages does not answer. */
     private static final int MAX_LAG = 10;
 
+    /** Allows for the time that the origin's last word took to arrive and be noticed. */
+    private static final long TRANSIT_NANOS = 1_000_000_000L;
+
     private final StreamLeader stream;
     private final List<InternalSubscription> subscriptions = new ArrayList<>(0);
 
@@ -45,6 +49,17 @@ public final class MirrorReads {
                 && mirror.machine().config().mirrorDirect()
                 && link.lag() <= MAX_LAG
                 && (link.connected() || mirror.machine().store().state().lastSequence() > 0);
+    }
+
+    /**
+     * Whether a mirror that {@link #answers} may lack what its origin acknowledged at this moment of the steady clock. The
+     * mirror of an external origin is exempt, because it takes all gets, also while the origin is well.
+     */
+    public static boolean mayLack(StreamLeader mirror, long ackedAt) {
+        SourceLink link = mirror.feature(SourceLinks.class).link(Source.MIRROR_KEY);
+        GroupLoop loop = mirror.group().loop();
+        return link.source().config().external() == null
+                && loop.now() - link.completeAt() + TRANSIT_NANOS > loop.steady() - ackedAt;
     }
 
     /** @param link null when the stream is no mirror */

@@ -293,6 +293,10 @@ final class SourceLink {
         return session == null && originStall != null && originStall.reason() == Stall.Reason.ORIGIN_UNREACHABLE;
     }
 
+    long completeAt() {
+        return completeAt;
+    }
+
     long lag() {
         return (session == null ? lastLag : session.lag()) + writer.messages();
     }

@@ -100,7 +100,9 @@ public final class DirectGet {
 
     private void answerForOrigin(ApiCall call, String[] tokens) {
         StreamLeader mirror = call.account().stream(Subjects.toUtf8(tokens[4]));
-        if (LINEARIZABLE.equals(call.consistency()) || !MirrorReads.answers(mirror)) {
+        if (LINEARIZABLE.equals(call.consistency())
+                || !MirrorReads.answers(mirror)
+                || WaitingGets.isAheadOf(call, mirror)) {
             DirectReply.status(call, "503", "");
         } else {
             answer(call, tokens, mirror.machine());

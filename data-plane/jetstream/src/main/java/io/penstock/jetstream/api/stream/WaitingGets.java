@@ -7,6 +7,7 @@ import io.penstock.jetstream.group.Freshness;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.sourcing.MirrorReads;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
@@ -75,6 +76,16 @@ final class WaitingGets {
         if (!call.askedName(config.name()).equals(Failover.firstName(config))) {
             return new Need(call.heard(), false);
         }
+        return marked(call);
+    }
+
+    /** Whether a mirror that answers for its origin may lack a write of this get's client. */
+    static boolean isAheadOf(ApiCall call, StreamLeader mirror) {
+        Need need = "stale".equals(call.consistency()) ? null : marked(call);
+        return need != null && need.certain() && MirrorReads.mayLack(mirror, need.until());
+    }
+
+    private static Need marked(ApiCall call) {
         if (call.headers().length == 0) {
             return null;
         }
