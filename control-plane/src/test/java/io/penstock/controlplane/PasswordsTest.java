@@ -53,6 +53,14 @@ class PasswordsTest extends PlanTest {
     }
 
     @Test
+    void aRevokedPasswordIsReplacedByAPassword() {
+        Answer leaked = post(credentials, APP);
+        succeeded(post("/v1/issuances/" + leaked.text("issuance.id") + "/actions/revoke", Map.of()));
+        Answer next = post("/v1/users/" + leaked.text("user.id") + "/actions/rotate", Map.of());
+        assertThat(next.text("password")).startsWith("psw_");
+    }
+
+    @Test
     void mistakesAreNamedAndCreateNoUser() {
         String key = NKeyPair.generate(KeyType.USER, new SecureRandom()).publicKey();
         assertThat(post(credentials, Map.of("name", "app", "format", "token"))

@@ -96,7 +96,7 @@ class DeviceRecordsTest {
         Map<String, Object> limits = Map.of("connections", 10, "jetstream", Map.of("storage_bytes", -1));
         controlPlane.put(account, Map.of("generation", 1, "name", "shop", "limits", limits, "state", "active"));
         controlPlane.put(account + "/signing-key-groups/apps", Wishes.group("apps", List.of("a"), List.of("a")));
-        Answer issued = issuePassword();
+        Answer issued = issuePassword("app");
         assertThat(issued.text("creds")).isNull();
         awaitLogin(issued.text("password"));
 
@@ -105,12 +105,16 @@ class DeviceRecordsTest {
         awaitLogin(issued.text("password"));
 
         fillUpTo(999);
-        assertThat(issuePassword().status()).isEqualTo(201);
-        assertThat(issuePassword().text("detail")).contains("limit of 1000 passwords");
+        assertThat(issuePassword("last").status()).isEqualTo(201);
+        assertThat(issuePassword("new").text("detail")).contains("limit of 1000 passwords");
+        awaitLogin(issuePassword("app").text("password"));
+
+        fillUpTo(1998);
+        assertThat(issuePassword("app").text("detail")).contains("limit of 2000 passwords");
     }
 
-    private Answer issuePassword() {
-        Map<String, Object> wish = Wishes.issue(UUID.randomUUID().toString(), "app", null);
+    private Answer issuePassword(String user) {
+        Map<String, Object> wish = Wishes.issue(UUID.randomUUID().toString(), user, null);
         wish.put("password", true);
         return controlPlane.post(account + "/signing-key-groups/apps/issue", wish);
     }
@@ -120,9 +124,11 @@ class DeviceRecordsTest {
         QuarkusTransaction.requiringNew().run(() -> sql.update("""
                 insert into account_service.device_record
                   (record_key, issuance_id, account_id, user_id, password_hash, tags, expires_at)
-                select 'filler' || n, issuance_id, account_id, 'filler', '', '', expires_at
-                from account_service.device_record, generate_series(2, ?) n where account_id = ?
-                """, count, accountId));
+                select 'filler' || left(md5(account_id), 8) || n, issuance_id, account_id, 'filler', '', '', expires_at
+                from (select * from account_service.device_record where account_id = ? limit 1) one,
+                  generate_series(2, ?) n
+                on conflict do nothing
+                """, accountId, count));
     }
 
     private Answer issue(String group, String name) {

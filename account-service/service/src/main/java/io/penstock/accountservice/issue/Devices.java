@@ -72,7 +72,8 @@ public class Devices {
 
     /** Makes a password that works in any group. Call it with the account locked. */
     String issuePassword(AccountEntity account, IssuanceEntity issuance) {
-        long most = maxPasswords(account);
+        // A leaked password must be replaceable at the limit.
+        long most = maxPasswords(account) * (records.hasPassword(account.accountId, issuance.userId) ? 2 : 1);
         if (records.count(account.accountId) >= most) {
             throw ProblemException.of(
                     409,

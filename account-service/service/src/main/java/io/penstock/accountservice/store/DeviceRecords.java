@@ -33,6 +33,13 @@ public class DeviceRecords {
         return sql.one("select count(*) from " + TABLE + " where account_id = ?", Sql.LONG, accountId);
     }
 
+    /** Whether the user has a password, revoked or not. */
+    public boolean hasPassword(String accountId, String userId) {
+        String query =
+                "select count(*) from " + TABLE + " where account_id = ? and user_id = ? and password_hash <> ''";
+        return sql.one(query, Sql.LONG, accountId, userId) > 0;
+    }
+
     /** Adds a record with the topics of its JWT, unless it exists. */
     public void add(String key, IssuanceEntity issuance, String passwordHash, long dueAt) {
         sql.update(

@@ -17,6 +17,12 @@ public class IssuanceRepository extends TenantRepository<IssuanceEntity> {
         return list("userId = ?1 and state = 'issued' order by id", userId);
     }
 
+    /** The user's newest credential, even if it is revoked or has expired. */
+    Optional<IssuanceEntity> last(String userId) {
+        return find("userId = ?1 and jti is not null order by issuedAt desc, id desc", userId)
+                .firstResultOptional();
+    }
+
     /** Those of a key in an account that are good now. */
     List<IssuanceEntity> ofKey(String accountId, String userPublicKey, Instant now) {
         return list(

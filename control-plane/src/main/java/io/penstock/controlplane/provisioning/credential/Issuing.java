@@ -279,16 +279,17 @@ public class Issuing {
         });
     }
 
-    /** The default of a rotation: a password if the user's credentials, revoked ones aside, are all passwords. */
+    /** The default of a rotation: a password if the user's valid credentials are all passwords, or without any, if the last was. */
     String formatOf(String userId) {
-        List<String> formats = tenancy.onResource(
-                request.principal(),
-                userId,
-                _ -> issuances.open(userId).stream()
-                        .map(row -> row.format)
-                        .distinct()
-                        .toList());
-        return formats.equals(List.of(PASSWORD)) ? PASSWORD : CREDS;
+        return tenancy.onResource(request.principal(), userId, _ -> {
+            List<IssuanceEntity> valid = issuances.open(userId).stream()
+                    .filter(row -> row.expiresAt.isAfter(clock.instant()))
+                    .toList();
+            if (valid.isEmpty()) {
+                return issuances.last(userId).map(row -> row.format).orElse(CREDS);
+            }
+            return valid.stream().allMatch(row -> PASSWORD.equals(row.format)) ? PASSWORD : CREDS;
+        });
     }
 
     /** The ids of what is good now, before a rotation. */
