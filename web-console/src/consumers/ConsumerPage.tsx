@@ -5,12 +5,13 @@ import { useMemo, useState } from 'react';
 import { useQuery } from '../api/use-query';
 import { api, dryBody } from '../api/client';
 import { asApiError } from '../api/error';
-import { useConsumer, useRefresh, useStream } from '../api/queries';
+import { useAccount, useConsumer, useRefresh, useStream } from '../api/queries';
 import type { Consumer, Stream } from '../api/types';
 import { useWrite } from '../api/use-write';
 import { ConsumerClients } from '../connections/ConsumerClients';
 import { Charts } from '../history/Charts';
 import { consumerCharts } from '../history/specs';
+import { ackWindow } from '../lib/account-words';
 import { configValue } from '../lib/config-words';
 import { durationShort } from '../lib/duration';
 import { big, count, exactTime, lastTime, plural, rate } from '../lib/format';
@@ -144,8 +145,9 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const no = useDenied('consumers:write');
   const owner = useOwner(consumer);
   const health = owner ? null : consumer.health;
-  const charts = useMemo(() => consumerCharts(consumer), [consumer]);
-  const limit = atAckLimit(consumer);
+  const most = ackWindow(consumer.max_ack_pending ?? -1, useAccount(account).data, stream.num_replicas ?? 1);
+  const charts = useMemo(() => consumerCharts({ ...consumer, max_ack_pending: most }), [consumer, most]);
+  const limit = atAckLimit({ ...consumer, max_ack_pending: most });
   const key = `${stream.name}/${consumer.name}`;
   const rates = useRates(
     `consumer/${account}`,
@@ -286,7 +288,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                 <tr>
                   <td className="ink2">Unacknowledged</td>
                   <td className="num bold">{count(consumer.num_ack_pending)}</td>
-                  <td className="num ink3">{consumer.max_ack_pending && consumer.max_ack_pending > 0 ? `of ${count(consumer.max_ack_pending)}` : 'no limit'}</td>
+                  <td className="num ink3">{most > 0 ? `of ${count(most)}` : 'no limit'}</td>
                 </tr>
                 <tr>
                   <td className="ink2">Redelivered and unacknowledged</td>

@@ -38,6 +38,14 @@ it('does not pause until a time that has passed', async () => {
   expect(api.calls.some((call) => call.startsWith('POST'))).toBe(false);
 });
 
+it('shows the account’s limit of pending acks when it is below the declared one', async () => {
+  const state = freightState();
+  Object.assign(state.access.account.limits, { jetstream: { max_ack_pending: 700 } });
+  consumerOf(state, 'fulfilment').max_ack_pending = 65_536;
+  renderApp(`${CONSUMERS}/fulfilment`, state);
+  expect(await screen.findByText('of 700')).toBeTruthy();
+});
+
 it('resumes a paused consumer', async () => {
   const state = freightState();
   const { user } = renderApp(`${CONSUMERS}/nightly-export`, state);

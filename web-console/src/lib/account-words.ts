@@ -19,6 +19,13 @@ export function jetStream(account: Account): JetStream {
   };
 }
 
+/** A consumer's max_ack_pending, or the account's for a stream with these replicas if that is lower. */
+export function ackWindow(declared: number, account: Account | undefined, replicas: number): number {
+  const tiers = (account?.limits.tiers ?? {}) as Partial<Record<string, JetStream>>;
+  const most = (account?.limits.jetstream ?? tiers[`R${replicas}`])?.max_ack_pending ?? -1;
+  return most > 0 ? Math.min(declared, most) : declared;
+}
+
 export function storageLimit(account: Account): number {
   return jetStream(account).storage_bytes;
 }
