@@ -21,7 +21,8 @@ import java.util.Map;
 /**
  * The managed account {@code a} with every kind of link. Nodes {@code e0} and {@code e1} are the region east, {@code w} is the
  * region west, and {@code edge} is a nats-server that is linked as {@code a-reader}. Account {@code b} imports every subject of
- * {@code a} below {@code a.}. Each account has a user of its name, a reader, and a responder with only a response permission.
+ * {@code a} below {@code a.}, and exports the stream {@code feed.shared.>} to it.
+ * Each account has a user of its name, a reader, and a responder with only a response permission.
  */
 final class TestingLinkedTenant implements AutoCloseable {
     private final Path directory;
@@ -59,7 +60,10 @@ final class TestingLinkedTenant implements AutoCloseable {
         String b = identities.addAccount("b");
         Permissions.Rules all = Permissions.Rules.NONE;
         for (var account : Map.of("a", a, "b", b).entrySet()) {
-            identities.addUser(account.getKey() + "-reader", account.getValue(), new Permissions(reads, all, null));
+            identities.addUser(
+                    account.getKey() + "-reader",
+                    account.getValue(),
+                    new Permissions(reads, new Permissions.Rules(List.of(), List.of("closed.>")), null));
             identities.addUser(
                     account.getKey() + "-responder",
                     account.getValue(),
@@ -76,10 +80,12 @@ final class TestingLinkedTenant implements AutoCloseable {
                 .limits(limits)
                 .signingKeys(managed)
                 .exports(List.of(Export.of("all", ">", ShareKind.SERVICE)))
+                .imports(List.of(new Import("feed", "feed.shared.>", b, "", "", "", ShareKind.STREAM, false, false)))
                 .build();
         AccountClaims importer = AccountClaims.builder(b, "B")
                 .limits(limits)
                 .signingKeys(managed)
+                .exports(List.of(Export.of("feed", "feed.shared.>", ShareKind.STREAM)))
                 .imports(List.of(new Import("all", ">", a, "", "", "a.>", ShareKind.SERVICE, false, false)))
                 .build();
         return a + ": " + identities.signed(exporter) + ", " + b + ": " + identities.signed(importer) + ", ";

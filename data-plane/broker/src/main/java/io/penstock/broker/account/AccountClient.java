@@ -8,6 +8,7 @@ import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Origin;
@@ -174,6 +175,11 @@ final class AccountClient implements InternalClient {
             }
             lanes.leave(lane);
         }
+    }
+
+    @Override
+    public StreamSubjects streamFor(String subject) {
+        return account.streamFor(subject);
     }
 
     @Override

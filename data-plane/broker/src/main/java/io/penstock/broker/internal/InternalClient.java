@@ -13,6 +13,11 @@ public interface InternalClient {
     /** Account this client is bound to. */
     String account();
 
+    /** The account's stream, in any region, that takes this subject, or null. */
+    default StreamSubjects streamFor(String subject) {
+        return null;
+    }
+
     /** Whether the subject of one of the account's exports begins with these wire bytes. */
     default boolean exportsBelow(String prefix) {
         return false;

@@ -21,6 +21,11 @@ public record PublishRights(boolean needsAllow, List<String> allow, List<String>
         return (!needsAllow || anyCovers(allow, subject)) && !anyCovers(deny, subject);
     }
 
+    /** Whether every subject of the pattern is allowed. */
+    public boolean covers(String pattern) {
+        return allows(pattern) && deny.stream().noneMatch(denied -> Subjects.overlap(denied, pattern));
+    }
+
     private static boolean anyCovers(List<String> patterns, String subject) {
         for (int i = 0; i < patterns.size(); i++) {
             if (Subjects.isSubset(subject, patterns.get(i))) {

@@ -235,7 +235,10 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             return false;
         }
         byte[] changed = UnstoredAnswers.headers(
-                message, subject, terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
+                message,
+                terms.account(),
+                subject,
+                terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
                 || isTooLarge(message, changed == null ? message.headersLength() : changed.length)) {
             message.withhold();

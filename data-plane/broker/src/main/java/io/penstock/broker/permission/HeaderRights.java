@@ -2,11 +2,15 @@ package io.penstock.broker.permission;
 
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.StreamSubjects;
-import io.penstock.protocol.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Checks the headers that make a stream act on other subjects than the message's own. */
 public final class HeaderRights {
+    private static final String HEADER = "Nats-Expected-Stream: *\r\n";
+    private static final String VERSION = "NATS/1.0\r\n";
+    private static final byte[] ONLY_HEADER = bytes(VERSION + HEADER + "\r\n");
+
     private HeaderRights() {}
 
     /** Whether a header block may have such a header. Allocates nothing. */
@@ -31,7 +35,7 @@ public final class HeaderRights {
                     || switch (name) {
                         case "Nats-Schedule-Target", "Nats-Scheduler" -> publish.allows(value);
                         case "Nats-Schedule-Source" -> subscribe.allows(value);
-                        case "Nats-Rollup" -> !value.strip().equalsIgnoreCase("all") || mayEmpty(stream, publish);
+                        case "Nats-Rollup" -> !value.strip().equalsIgnoreCase("all") || stream.mayBeEmptiedBy(publish);
                         default -> true;
                     };
             if (!allowed) {
@@ -51,15 +55,21 @@ public final class HeaderRights {
         return stream == null || denied(headers, stream, shared, shared) == null;
     }
 
-    /** Whether every subject of the pattern is allowed. */
-    public static boolean covers(PublishRights rights, String pattern) {
-        return rights.allows(pattern) && rights.deny().stream().noneMatch(denied -> Subjects.overlap(denied, pattern));
+    /** Adds a header that expects a stream which cannot exist. */
+    public static byte[] refusedByStreams(byte[] headers) {
+        if (headers.length == 0) {
+            return ONLY_HEADER;
+        }
+        // Streams read the first header of a name, so this one comes first. A malformed first line could hide it.
+        String block = new String(headers, StandardCharsets.ISO_8859_1);
+        int second = block.indexOf("\r\n") + 2;
+        boolean wellFormed =
+                second >= VERSION.length() && !block.substring(0, second).contains("Nats-");
+        return wellFormed ? bytes(block.substring(0, second) + HEADER + block.substring(second)) : ONLY_HEADER;
     }
 
-    /** A user who may publish to all subjects of a stream could also roll them up one by one. */
-    private static boolean mayEmpty(StreamSubjects stream, PublishRights publish) {
-        return covers(publish, "$JS.API.STREAM.PURGE." + stream.name())
-                || stream.subjects().stream().allMatch(subject -> covers(publish, subject));
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static boolean has(byte[] bytes, int at, int end, String text) {

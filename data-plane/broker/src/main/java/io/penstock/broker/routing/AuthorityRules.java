@@ -7,11 +7,12 @@ import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.permission.HeaderRights;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Decides where a message may go by its {@link Authority}. Allocates only for schedules and rollups.
+ * Decides where a message may go by its {@link Authority}. Allocates only for schedules, rollups and imported deliveries.
  *
  * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
  * new service must listen on one of the subjects listed here.
@@ -83,7 +84,10 @@ public final class AuthorityRules {
         return untrusted || isInbox(reply) ? Authority.REPLY : Authority.DATA;
     }
 
-    /** Returns the name of a header that asks a stream of a managed account for more than its publisher may do, or null. */
+    /**
+     * Returns the name of a header that asks a stream of a managed account for more than its publisher may do, or null. A stored
+     * message that is only passed on to subscribers is not refused, but loses the authority to be stored.
+     */
     public static String deniedHeader(Envelope message, Permissions permissions) {
         if (!needsHeaderCheck(message, message.account())) {
             return null;
@@ -94,15 +98,45 @@ public final class AuthorityRules {
         if (stream == null && !mayReachEdge && !matches(WRITES, subject)) {
             return null;
         }
-        return HeaderRights.denied(
+        String denied = HeaderRights.denied(
                 message.content().headers().text(),
                 stream == null ? StreamSubjects.UNKNOWN : stream,
                 permissions.publishRights(),
                 permissions.subscribeRights());
+        boolean passedOn =
+                "Nats-Scheduler".equals(denied) || !message.leafCluster().isEmpty();
+        if (denied != null && passedOn && stream == null && !isService(subject)) {
+            message.setAuthority(Authority.REPLY);
+            return null;
+        }
+        return denied;
     }
 
-    /** Whether an exporter's message acts only on its own subject in the importer's stream. */
-    static boolean mayImport(Envelope message, Account importer, Slice subject) {
+    /** Whether the streams of an edge site of this account may store the message. */
+    public static boolean mayStoreAtEdge(Envelope message, Account account, Slice subject) {
+        if (!message.authority().isStored()) {
+            return !account.isManaged();
+        }
+        return account.equals(message.account())
+                || !needsHeaderCheck(message, account)
+                || HeaderRights.stayWithin(message.content().headers().text(), StreamSubjects.UNKNOWN, subject.text());
+    }
+
+    /**
+     * Whether an exporter's message acts only on its own subject in the importer's stream.
+     *
+     * @param imported the importer's subjects that the exporter could also publish to, or null if only this one is known
+     */
+    static boolean mayImport(Envelope message, Account importer, Slice subject, String imported) {
+        if (!message.shownSlice().isEmpty()
+                && importer.isManaged()
+                && !Subjects.matches(imported == null ? subject.text() : imported, message.subject())) {
+            // A stream stores a delivery under the subject that it shows, where it would pass for the importer's own.
+            StreamSubjects stream = importer.streamFor(subject.text());
+            if (stream != null && stream.equals(importer.streamFor(message.subject()))) {
+                return false;
+            }
+        }
         return !needsHeaderCheck(message, importer)
                 || HeaderRights.stayWithin(
                         message.content().headers().text(), importer.streamFor(subject.text()), subject.text());

@@ -534,7 +534,7 @@ public final class Envelope implements RoutedMessage {
                 next.source = asInternal(remote);
             }
             next.setSubject(newSubject);
-            if (relayedAs == Authority.DATA && !AuthorityRules.mayImport(next, to, next.subject)) {
+            if (relayedAs == Authority.DATA && !AuthorityRules.mayImport(next, to, next.subject, null)) {
                 next.setAuthority(Authority.REPLY);
             }
             if (!Objects.equals(newReply, reply())) {

@@ -332,7 +332,10 @@ public final class Router {
 
     private static boolean mayImport(Envelope message, DeliveryPlan.Hop hop) {
         Slice subject = hop.subject() == null ? message.subjectSlice() : hop.subject();
-        return AuthorityRules.mayImport(message, hop.sub().original().account(), subject);
+        boolean unmappedDelivery =
+                !message.shownSlice().isEmpty() && subject.text().equals(message.route());
+        String imported = unmappedDelivery ? hop.sub().pattern() : null;
+        return AuthorityRules.mayImport(message, hop.sub().original().account(), subject, imported);
     }
 
     private static int call(SubscriptionEntry sub, SubscriptionTarget.Handler target, Envelope message) {

@@ -76,7 +76,7 @@ final class ServiceImport implements MessageTarget, Wiring {
         String mapped = exporter.mappings().map(subject, ThreadLocalRandom.current()::nextInt);
         if (mapped == null
                 || Management.isInbox(mapped)
-                || !staysWithinShare(message, mapped)
+                || !staysWithinShare(message, mapped, mapped.startsWith("$JS."))
                 || (Management.isPrivileged(mapped) && message.origin().management())) {
             return 0;
         }
@@ -89,6 +89,10 @@ final class ServiceImport implements MessageTarget, Wiring {
         }
         LatencyTracker.Measurement measurement = latency == null ? null : latency.begin(message, spec.share());
         byte[] headers = requestInfo.addTo(message, spec.share(), exporter.isSystem());
+        if (!staysWithinShare(message, mapped, true)) {
+            // Subscribers get the message, but an edge site's stream must refuse it.
+            headers = HeaderRights.refusedByStreams(headers);
+        }
         String reply = message.reply();
         if (reply == null || reply.isEmpty() || (reply.startsWith(ACK_PREFIX) && !isFromLeaf(message))) {
             if (measurement != null) {
@@ -109,7 +113,7 @@ final class ServiceImport implements MessageTarget, Wiring {
     }
 
     /** Schedules and rollups reach all shared subjects for a sender who may publish to all, else only the message's own. */
-    private boolean staysWithinShare(RoutedMessage message, String subject) {
+    private boolean staysWithinShare(RoutedMessage message, String subject, boolean assumeStream) {
         if (message.headersLength() == 0 || !exporter.isManaged()) {
             return true;
         }
@@ -119,12 +123,11 @@ final class ServiceImport implements MessageTarget, Wiring {
         }
         Connection sender = message.connection();
         boolean all = sender != null
-                && HeaderRights.covers(
-                        sender.permissions().publishRights(), spec.path().local());
-        StreamSubjects stream = subject.startsWith("$JS.") ? StreamSubjects.UNKNOWN : exporter.streamFor(subject);
+                && sender.permissions().publishRights().covers(spec.path().local());
+        StreamSubjects stream = exporter.streamFor(subject);
         return HeaderRights.stayWithin(
                 new String(headers, StandardCharsets.ISO_8859_1),
-                stream,
+                stream == null && assumeStream ? StreamSubjects.UNKNOWN : stream,
                 all ? spec.path().remote() : subject);
     }
 

@@ -2,7 +2,9 @@ package io.penstock.jetstream.config;
 
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -31,7 +33,7 @@ public final class DeliverRights {
      * @param stored null for a new consumer
      */
     public static ConsumerConfig apply(
-            MessageOrigin origin, String account, String stream, ConsumerConfig stored, ConsumerConfig config) {
+            MessageOrigin origin, InternalClient account, String stream, ConsumerConfig stored, ConsumerConfig config) {
         String subject = config.deliverSubject();
         if (subject.isEmpty()) {
             return config;
@@ -40,8 +42,9 @@ public final class DeliverRights {
         if (stored != null && stored.deliverSubject().equals(subject)) {
             unstored = !isNeverStored(config) && authority(stored) == Authority.REPLY;
         } else {
-            check(origin, account, stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
-            unstored = !isNeverStored(config) && !mayWrite(origin, stream, subject);
+            check(origin, account.account(), stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
+            unstored = !isNeverStored(config)
+                    && !mayWrite(origin, stream, subject, account.streamFor(Subjects.fromUtf8(subject)));
         }
         Map<String, String> metadata = new HashMap<>(config.metadata());
         metadata.compute(UNSTORED_KEY, (_, _) -> unstored ? "true" : null);
@@ -53,7 +56,7 @@ public final class DeliverRights {
         if (origin == null
                 || !origin.account().equals(account)
                 || subject.startsWith(Authority.SHARED_INBOX_PREFIX)
-                || mayWrite(origin, stream, subject)) {
+                || mayWrite(origin, stream, subject, null)) {
             return;
         }
         // Buckets and the server's own inboxes are below $, so there a client's right to subscribe is not enough.
@@ -75,15 +78,19 @@ public final class DeliverRights {
     /**
      * A user who may update the stream could also have it republish to the subject. An importer is judged by its rights in its
      * own account, since the export grants the request.
+     *
+     * @param target the stream that would store the deliveries, or null. They keep their subjects and headers there, so they
+     *     can replace any of its messages.
      */
-    private static boolean mayWrite(MessageOrigin origin, String stream, String subject) {
+    private static boolean mayWrite(MessageOrigin origin, String stream, String subject, StreamSubjects target) {
         if (origin == null || isKind(origin, ConnectionKind.ROUTER) || isKind(origin, ConnectionKind.GATEWAY)) {
             // The sender is unknown, so only the default subjects of mirrors and sources count.
             return subject.startsWith("$JS.M.") || subject.startsWith("$JS.S.");
         }
         return origin.management()
                 || isKind(origin, ConnectionKind.JETSTREAM)
-                || origin.rights().allows(Subjects.fromUtf8(subject))
+                || (origin.rights().allows(Subjects.fromUtf8(subject))
+                        && (target == null || target.mayBeEmptiedBy(origin.rights())))
                 || origin.rights().allows("$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream));
     }
 

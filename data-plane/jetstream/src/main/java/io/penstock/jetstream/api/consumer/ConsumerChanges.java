@@ -205,7 +205,7 @@ public final class ConsumerChanges {
                 new ConsumerConfigRules(options, account.limits(), tiers.limits(merged), parent, request.pedantic());
         ConsumerConfig checked = rules.check(merged);
         ConsumerConfig wanted = account.context().isManaged()
-                ? DeliverRights.apply(call.origin(), account.name(), call.askedName(stream.name()), stored, checked)
+                ? DeliverRights.apply(call.origin(), account.client(), call.askedName(stream.name()), stored, checked)
                 : checked;
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {

@@ -1,0 +1,139 @@
+package io.penstock.server;
+
+import static io.penstock.server.TestingSites.PATIENCE;
+import static io.penstock.server.TestingSites.settle;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Deliveries and imported messages leave the other subjects of the stream that stores them alone. */
+@Tag("wire")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ForeignWritesWireTest {
+    private static final String PLACED = ",'placement':{'tags':['e1']}";
+    private static final String ROLLUPS = ",'allow_rollup_hdrs':true";
+
+    private TestingLinkedTenant tenant;
+    private TestingClient owner;
+    private TestingClient other;
+    private TestingClient edge;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        tenant = new TestingLinkedTenant(directory);
+        tenant.start(List.of("probe.>", "mine.>", "a.service", "$JS.API.CONSUMER.CREATE.>"));
+        owner = tenant.connect("e1", "a");
+        other = tenant.connect("e1", "b");
+        edge = tenant.connect("edge", "");
+        for (TestingClient client : List.of(owner, other)) {
+            for (String region : List.of("east", "west")) {
+                TestingSites.await(
+                        region,
+                        () -> client.request("$JS.region-" + region + ".API.INFO", null, "", PATIENCE)
+                                .has("streams"));
+            }
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        tenant.close();
+    }
+
+    private static Headers rollup() {
+        return new Headers().put("Nats-Rollup", "all");
+    }
+
+    private Subscription listen(String subject) throws Exception {
+        Subscription subscription = owner.nats().subscribe(subject);
+        settle(edge.nats(), owner.nats());
+        return subscription;
+    }
+
+    @Test
+    void aPublishersDeliveriesAreStoredOnlyInAStreamThatItMayEmpty() throws Exception {
+        owner.stream("OWN", "'subjects':['mine.own']" + ROLLUPS + PLACED);
+        owner.stream("WHOLE", "'subjects':['mine.whole']" + ROLLUPS + PLACED);
+        owner.stream("PART", "'subjects':['mine.part','theirs']" + ROLLUPS + PLACED);
+        owner.publish("theirs", 1, 1);
+        TestingClient user = tenant.connect("e0", "a-preset");
+        Subscription delivered = listen("mine.part");
+        owner.request("mine.own", rollup(), "", PATIENCE).required("seq");
+
+        user.consumer("OWN", "part", "'deliver_subject':'mine.part'");
+        assertThat(delivered.nextMessage(PATIENCE)).isNotNull();
+        user.consumer("OWN", "whole", "'deliver_subject':'mine.whole'");
+
+        owner.awaitMessages("WHOLE", 1);
+        owner.publish("theirs", 2, 2);
+        assertThat(owner.texts("PART", 2)).containsExactly("1", "2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HUB, feed.shared.hub, ''", "EDGE_STREAM, feed.shared.edge, ''", "EDGE_SERVICE, service, a."})
+    void anotherAccountsRollupEmptiesNoStream(String name, String subject, String prefix) throws Exception {
+        boolean hub = name.equals("HUB");
+        TestingClient holder = hub ? owner : edge;
+        holder.stream(name, "'subjects':['%s','%s']".formatted(subject, name) + ROLLUPS + (hub ? PLACED : ""));
+        holder.publish(name, 1, 1);
+        settle(owner.nats(), edge.nats());
+        TestingClient sender = prefix.isEmpty() ? other : tenant.connect("e1", "b-reader");
+
+        sender.nats().publish(prefix + subject, rollup(), null);
+        sender.nats().publish(prefix + subject, null);
+
+        holder.await("STREAM.INFO." + name, "/state/messages", 2);
+        assertThat(holder.read(name, 2)).extracting(Message::getSubject).containsExactly(name, subject);
+    }
+
+    @Test
+    void anExportersDeliveryDoesNotPassForTheImportersOwnMessage() throws Exception {
+        owner.stream("FEED", "'subjects':['feed.*.news.*']" + PLACED);
+        listen("feed.shared.news.in");
+        other.stream("OUT", "'subjects':['feed.private.news.1','feed.shared.news.1','elsewhere']" + PLACED);
+        other.publish("feed.private.news.1", 1, 1);
+        other.publish("elsewhere", 2, 2);
+        other.publish("feed.shared.news.1", 3, 3);
+
+        other.consumer("OUT", "push", "'deliver_subject':'feed.shared.news.in'");
+
+        assertThat(owner.texts("FEED", 3)).containsExactly("3", "2", "3");
+    }
+
+    @Test
+    void anEdgeSitesFiredScheduleReachesSubscribers() throws Exception {
+        Subscription ticks = listen("mine.tick");
+        edge.stream(
+                "TIMER",
+                "'subjects':['timer.*'],'allow_msg_schedules':true,'republish':{'src':'timer.due','dest':'mine.tick'}");
+        Headers due =
+                new Headers().put("Nats-Schedule", "@at 2020-01-01T00:00:00Z").put("Nats-Schedule-Target", "timer.due");
+        edge.request("timer.once", due, "", PATIENCE).required("seq");
+
+        Message tick = ticks.nextMessage(PATIENCE);
+        assertThat(tick).isNotNull();
+        tenant.connect("e1", "a-preset").nats().publish("mine.tick", tick.getHeaders(), null);
+        assertThat(ticks.nextMessage(PATIENCE)).isNotNull();
+    }
+
+    @Test
+    void aLinkLosesAReplySubjectThatItMayNeitherPublishNorSubscribeTo() throws Exception {
+        Subscription requests = listen("mine.ask");
+        edge.nats().publish("mine.ask", "closed.reply", null);
+        edge.nats().publish("mine.ask", "open.reply", null);
+        assertThat(requests.nextMessage(PATIENCE).getReplyTo()).isNull();
+        assertThat(requests.nextMessage(PATIENCE).getReplyTo()).isEqualTo("open.reply");
+    }
+}
