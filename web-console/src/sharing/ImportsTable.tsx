@@ -11,6 +11,7 @@ import { DangerDialog } from '../ui/DangerDialog';
 import { ShortKey } from '../ui/ShortKey';
 import { StateMark, type State } from '../ui/StateMark';
 import { SubjectChip } from '../ui/SubjectChip';
+import { SyncMark } from '../ui/SyncMark';
 import { CopyTerraform } from '../ui/Terraform';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
@@ -63,7 +64,7 @@ export function ImportsTable({ rows, blocked, onEdit }: { rows: readonly Import[
                 </td>
                 <td className="ink2 from-desk"><ShortKey text={entry.remote_public_key} what={`public key of the account behind ${entry.name}`}>{accountName(entry.remote_account_id, entry.remote_public_key, tree.data)}</ShortKey></td>
                 <td>
-                  <StateMark state={state}>{word}</StateMark>
+                  {entry.state === 'active' && entry.sync.state !== 'synced' ? <SyncMark sync={entry.sync} /> : <StateMark state={state}>{word}</StateMark>}
                 </td>
                 <td className="num ink2 from-desk from-1060">{entry.expires_at ? <Exact value={fromNow(entry.expires_at, now)} exact={exactTime(entry.expires_at, zone)} /> : 'never'}</td>
                 <td className="num">

@@ -23,6 +23,14 @@ it('creates an export and shares it with an account of the organisation', async 
   await expect.poll(() => state.access.shares.some((share) => share.export_id === made?.id && share.state === 'accepted')).toBe(true);
 });
 
+it('does not say that an import works before the broker has it', async () => {
+  const state = freightState();
+  for (const entry of state.access.imports) entry.sync = { ...entry.sync, state: 'syncing' };
+  renderApp(`${A}?tab=imports`, state);
+  const row = await screen.findByRole('row', { name: /rates/ });
+  expect(within(row).getByText('being applied')).toBeTruthy();
+});
+
 it('refuses a place in the subject that is no wildcard', async () => {
   const { user, api } = renderApp(A, freightState());
   await user.click(await screen.findByRole('button', { name: 'Create export' }));
