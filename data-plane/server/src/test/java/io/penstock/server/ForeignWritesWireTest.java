@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -33,7 +34,14 @@ class ForeignWritesWireTest {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         tenant = new TestingLinkedTenant(directory);
-        tenant.start(List.of("probe.>", "mine.>", "a.service", "$JS.API.CONSUMER.CREATE.>"));
+        tenant.start(List.of(
+                "probe.>",
+                "mine.>",
+                "a.service",
+                "$JS.API.CONSUMER.>",
+                "$JS.hub.API.CONSUMER.>",
+                "$JS.FC.>",
+                "$JS.ACK.>"));
         owner = tenant.connect("e1", "a");
         other = tenant.connect("e1", "b");
         edge = tenant.connect("edge", "");
@@ -110,6 +118,75 @@ class ForeignWritesWireTest {
         other.consumer("OUT", "push", "'deliver_subject':'feed.shared.news.in'");
 
         assertThat(owner.texts("FEED", 3)).containsExactly("3", "2", "3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUSH_NEAR, e1, _INBOX.a",
+        "PUSH_FAR, e0, control.b",
+        "NEXT, e0, control.e",
+        "PULL_NEAR, e1, control.c",
+        "PULL_FAR, e0, _INBOX.d"
+    })
+    void anEdgeSitesSourceTakesNothingFromAReadersConsumerOfTheSameName(String jobs, String node, String subject)
+            throws Exception {
+        String own = "OWN_" + jobs;
+        owner.stream(jobs, "'retention':'workqueue'" + PLACED);
+        owner.stream(own, "'placement':{'tags':['" + node + "']}");
+        owner.publish(own, 8, 9);
+        String named = "'deliver_subject':'" + subject + "'";
+        owner.require(
+                "CONSUMER.CREATE." + jobs + ".d",
+                "{'stream_name':'%s','config':{'durable_name':'d','ack_policy':'flow_control',%s}}"
+                        .formatted(jobs, named));
+        edge.stream(
+                jobs,
+                "'sources':[{'name':'%s','external':{'api':'$JS.hub.API'},'consumer':{'name':'d',%s}}]"
+                        .formatted(jobs, named));
+        owner.await("CONSUMER.INFO." + jobs + ".d", "/push_bound", true);
+        Subscription delivered = listen(subject);
+        // The source expects the second delivery next, which is the one that an ack can pull.
+        owner.publish(jobs, 1, 1);
+        edge.awaitMessages(jobs, 1);
+        TestingClient reader = tenant.connect("e0", "a-preset");
+
+        if (jobs.startsWith("PUSH")) {
+            reader.consumer(own, "d", named);
+        } else if (jobs.equals("NEXT")) {
+            reader.consumer(own, "d", "'max_deliver':1");
+            Subscription inbox = reader.nats().subscribe(reader.nats().createInbox());
+            reader.nats().publish("$JS.API.CONSUMER.MSG.NEXT." + own + ".d", inbox.getSubject(), (byte[]) null);
+            reader.nats()
+                    .publish(
+                            inbox.nextMessage(PATIENCE).getReplyTo(),
+                            subject,
+                            "+NXT".getBytes(StandardCharsets.US_ASCII));
+        } else {
+            reader.consumer(own, "d", "'max_deliver':1");
+            reader.nats().publish("$JS.API.CONSUMER.MSG.NEXT." + own + ".d", subject, new byte[] {'2'});
+        }
+        TestingSites.await(
+                "the reader's delivery",
+                () -> TestingClient.text(delivered.nextMessage(PATIENCE)).equals("9"));
+
+        owner.publish(jobs, 2, 3);
+        assertThat(edge.texts(jobs, 3)).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void aPublishersDeliveriesDoNotEmptyAnEdgeSitesStream() throws Exception {
+        owner.stream("ROLLED", "'subjects':['mine.rolled']" + ROLLUPS + PLACED);
+        owner.request("mine.rolled", rollup(), "", PATIENCE).required("seq");
+        edge.stream("SITE", "'subjects':['mine.site','site']" + ROLLUPS);
+        edge.publish("site", 1, 1);
+        Subscription delivered = edge.nats().subscribe("mine.site");
+        settle(owner.nats(), edge.nats());
+
+        tenant.connect("e0", "a-preset").consumer("ROLLED", "push", "'deliver_subject':'mine.site'");
+
+        assertThat(delivered.nextMessage(PATIENCE)).isNotNull();
+        owner.nats().publish("site", "2".getBytes(StandardCharsets.US_ASCII));
+        assertThat(edge.texts("SITE", 2)).containsExactly("1", "2");
     }
 
     @Test

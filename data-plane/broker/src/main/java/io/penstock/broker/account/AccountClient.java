@@ -8,6 +8,7 @@ import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
@@ -88,23 +89,30 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean publish(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
-        return offer(authority, subject, subject, reply, headers, payload) == Outcome.RECEIVED;
+        return offer(authority, Recipient.ANY, subject, subject, reply, headers, payload) == Outcome.RECEIVED;
     }
 
     @Override
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return offer(Authority.REPLY, route, subject, reply, headers, payload) == Outcome.RECEIVED;
+        return offer(Authority.REPLY, Recipient.ANY, route, subject, reply, headers, payload) == Outcome.RECEIVED;
     }
 
     @Override
     public Outcome offer(
-            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return send(authority, route, subject, reply, headers, payload, Content::set);
+            Authority authority,
+            long recipient,
+            String route,
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] payload) {
+        return send(authority, recipient, route, subject, reply, headers, payload, Content::set);
     }
 
     @Override
     public boolean deliver(String route, String subject, String reply, ByteBuffer headers, ByteBuffer payload) {
-        return send(Authority.REPLY, route, subject, reply, headers, payload, Content::set) == Outcome.RECEIVED;
+        return send(Authority.REPLY, Recipient.ANY, route, subject, reply, headers, payload, Content::set)
+                == Outcome.RECEIVED;
     }
 
     @Override
@@ -145,7 +153,14 @@ final class AccountClient implements InternalClient {
     }
 
     private <T> Outcome send(
-            Authority authority, String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
+            Authority authority,
+            long recipient,
+            String route,
+            String subject,
+            String reply,
+            T headers,
+            T payload,
+            Filler<T> filler) {
         Lane lane = lanes.enter();
         Router router = context.routers().of(lane);
         Envelope message = router.begin();
@@ -154,6 +169,7 @@ final class AccountClient implements InternalClient {
                 return Outcome.NO_RECEIVER;
             }
             message.open(origin, account, authority);
+            message.setRecipient(recipient);
             message.setSubject(route);
             message.setReply(reply);
             if (!subject.equals(route)) {

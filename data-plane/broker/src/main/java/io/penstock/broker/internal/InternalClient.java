@@ -84,9 +84,15 @@ public interface InternalClient {
         NO_RECEIVER
     }
 
-    /** As {@code deliver} with a given authority, and tells why nobody received it. */
+    /** As {@code deliver} with a given authority and {@link Recipient}, and tells why nobody received it. */
     default Outcome offer(
-            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
+            Authority authority,
+            long recipient,
+            String route,
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] payload) {
         return deliver(route, subject, reply, headers, payload) ? Outcome.RECEIVED : Outcome.NO_RECEIVER;
     }
 

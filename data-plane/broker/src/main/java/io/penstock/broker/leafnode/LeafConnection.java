@@ -16,6 +16,7 @@ import io.penstock.broker.client.AccountConnection;
 import io.penstock.broker.client.TlsStart;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.leaf.LeafCompression;
 import io.penstock.broker.leaf.LeafPeer;
 import io.penstock.broker.permission.DenyFilter;
@@ -68,6 +69,9 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             new AuthResult.Accepted(null, Identity.ANONYMOUS, Permissions.ALL, UserLimits.UNLIMITED);
     private boolean searchCharged;
     private volatile boolean reportedLarge;
+
+    /** The id of the link's user, once it was needed. */
+    private volatile long recipient;
 
     private LeafConnection(
             LeafContext context, LoopLane lane, Channel channel, ConnectionInfo info, Handshake handshake) {
@@ -240,6 +244,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 subject,
                 terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
+                || isForAnotherUser(message, place)
                 || isTooLarge(message, changed == null ? message.headersLength() : changed.length)) {
             message.withhold();
             return false;
@@ -258,6 +263,17 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         }
         outbox.passFrom(watch.pieceBytes());
         return true;
+    }
+
+    /** Queue groups get every user's deliveries, since no mirror or source listens in one. */
+    private boolean isForAnotherUser(Envelope message, int place) {
+        if (message.recipient() == Recipient.ANY || message.choices().length(place) > 0) {
+            return false;
+        }
+        if (recipient == Recipient.ANY) {
+            recipient = Recipient.parse(Recipient.of(origin()));
+        }
+        return message.recipient() != recipient;
     }
 
     /** The other side would close the link. A nats-server that dials does not tell its limit, so ours is assumed. */

@@ -68,7 +68,7 @@ public final class RouteEncoder {
                 + message.replySlice().length()
                 + message.choices().length(place)
                 + message.leafCluster().length()
-                + AuthorityMark.BYTES
+                + AuthorityMark.length(message)
                 + "L%G =  + ".length()
                 + MessageHead.OVERHEAD;
     }
@@ -118,7 +118,7 @@ public final class RouteEncoder {
 
     /** Older nodes expect a trace mark first and a relay mark last, so the authority follows the trace mark. */
     private static int writeMarkedQueues(Envelope message, int place, byte[] out, int at) {
-        int names = at + AuthorityMark.BYTES;
+        int names = at + AuthorityMark.length(message);
         int end = message.choices().copyTo(out, names, place);
         int traceBytes = end > names && out[names] == QueueRelay.MARK && out[names + 1] == ' ' ? 2 : 0;
         System.arraycopy(out, names, out, at, traceBytes);

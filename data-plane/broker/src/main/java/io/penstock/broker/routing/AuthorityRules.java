@@ -1,18 +1,21 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.Connection;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.permission.HeaderRights;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Decides where a message may go by its {@link Authority}. Allocates only for schedules, rollups and imported deliveries.
+ * Decides where a message may go by its {@link Authority}. Allocates only for pulls, confirmed acks, schedules, rollups and imported deliveries.
  *
  * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
  * new service must listen on one of the subjects listed here.
@@ -42,6 +45,8 @@ public final class AuthorityRules {
     /** Where clients and servers expect answers by default. */
     private static final byte[][] ANSWERS = prefixes(Authority.INBOX_PREFIX, "_R_.", "_GR_.", "$JS.", "$JSC.");
 
+    private static final byte[][] PULLS = prefixes("$JS.API.CONSUMER.MSG.NEXT.", "$JS.*.API.CONSUMER.MSG.NEXT.");
+
     private AuthorityRules() {}
 
     /** Whether a message may be routed by this subject at all. */
@@ -61,6 +66,25 @@ public final class AuthorityRules {
                     case DATA -> !isAck(subject) && matches(WRITES, subject);
                     case REPLY -> false;
                 };
+    }
+
+    /** Names the {@link Recipient} in the pull request of a user who may not publish to its reply subject. */
+    static void markPull(Envelope message) {
+        Connection sender = message.replySlice().isEmpty() ? null : message.connection();
+        if (sender != null
+                && message.account().isManaged()
+                && isPull(message)
+                && (message.hasUntrustedReply() || !sender.permissions().canPublish(message.reply()))) {
+            message.content()
+                    .setHeaders(HeaderBlock.with(message.headers(), Recipient.HEADER, Recipient.of(message.origin())));
+        }
+    }
+
+    /** An ack with {@code +NXT} pulls too. */
+    private static boolean isPull(Envelope message) {
+        return matches(PULLS, message.subjectSlice())
+                || (isAck(message.subjectSlice())
+                        && new String(message.payload(), StandardCharsets.ISO_8859_1).startsWith("+NXT"));
     }
 
     /** Whether a function of this server may take the message. */
@@ -117,9 +141,14 @@ public final class AuthorityRules {
         if (!message.authority().isStored()) {
             return !account.isManaged();
         }
-        return account.equals(message.account())
-                || !needsHeaderCheck(message, account)
-                || HeaderRights.stayWithin(message.content().headers().text(), StreamSubjects.UNKNOWN, subject.text());
+        if (account.equals(message.account()) || !account.isManaged()) {
+            return true;
+        }
+        // A stream would store an exporter's delivery under any subject that it shows.
+        return message.shownSlice().isEmpty()
+                && (!needsHeaderCheck(message, account)
+                        || HeaderRights.stayWithin(
+                                message.content().headers().text(), StreamSubjects.UNKNOWN, subject.text()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.broker.tracing.MessageTrace;
@@ -50,6 +51,9 @@ public final class Envelope implements RoutedMessage {
     /** Whether its sender is not known to have the right to publish to its reply subject. */
     private boolean untrustedReply;
 
+    /** See {@link Recipient}. */
+    private long recipient;
+
     private int subjectHash;
     private String subjectText;
 
@@ -88,6 +92,7 @@ public final class Envelope implements RoutedMessage {
     public void open(Origin from, RoutingAccount in, Authority granted) {
         setAuthority(granted);
         untrustedReply = false;
+        recipient = Recipient.ANY;
         if (source != from) {
             source = from;
         }
@@ -112,6 +117,15 @@ public final class Envelope implements RoutedMessage {
         if (authority != granted) {
             authority = granted;
         }
+    }
+
+    /** A message that streams may store is for anybody. */
+    public long recipient() {
+        return authority == Authority.REPLY ? recipient : Recipient.ANY;
+    }
+
+    public void setRecipient(long id) {
+        recipient = id;
     }
 
     public boolean hasUntrustedReply() {
@@ -209,6 +223,7 @@ public final class Envelope implements RoutedMessage {
     void copy(Envelope from) {
         open(from.source, from.account, from.authority);
         untrustedReply = from.untrustedReply;
+        recipient = from.recipient;
         forwarded = from.forwarded;
         mapped = from.mapped;
         fromRegion = from.fromRegion;

@@ -75,6 +75,7 @@ public final class Router {
             return 0;
         }
         message.takeHoldMark();
+        AuthorityRules.markPull(message);
         int receivers = deliverAll(message, message.account().graph().plan(lane, message));
         if (receivers == 0 && message.held() != null) {
             message.held().returnIfLost(message);

@@ -63,12 +63,18 @@ public final class AccountContext {
 
     /** Hands a stream's message to the subscribers of {@code route} at the end of the turn. */
     public Outcome deliver(
-            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
+            Authority authority,
+            long recipient,
+            String route,
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] payload) {
         if (client == null) {
             return Outcome.NO_RECEIVER;
         }
         loop.touched(client);
-        return client.offer(authority, route, subject, reply, headers, payload);
+        return client.offer(authority, recipient, route, subject, reply, headers, payload);
     }
 
     public boolean hasInterest(String subject) {

@@ -4,6 +4,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.Subjects;
@@ -14,13 +15,21 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** Keeps a reader in a managed account from publishing through a deliver subject. Rights are checked when the subject is set. */
 public final class DeliverRights {
     /** Marks a consumer whose deliveries no stream stores. Clients ignore keys with this prefix when they compare. */
     private static final String UNSTORED_KEY = "_nats.deliver.unstored";
 
+    private static final String RECIPIENT_KEY = "_nats.deliver.recipient";
+
     private DeliverRights() {}
+
+    /** The {@link Recipient} of a push consumer's deliveries. */
+    public static long recipient(ConsumerConfig config) {
+        return Recipient.parse(config.metadata().get(RECIPIENT_KEY));
+    }
 
     /** The authority of a push consumer's deliveries. */
     public static Authority authority(ConsumerConfig config) {
@@ -39,15 +48,22 @@ public final class DeliverRights {
             return config;
         }
         boolean unstored;
+        String recipient;
         if (stored != null && stored.deliverSubject().equals(subject)) {
             unstored = !isNeverStored(config) && authority(stored) == Authority.REPLY;
+            recipient = stored.metadata().get(RECIPIENT_KEY);
         } else {
             check(origin, account.account(), stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
-            unstored = !isNeverStored(config)
-                    && !mayWrite(origin, stream, subject, account.streamFor(Subjects.fromUtf8(subject)));
+            // An edge site's stream or a later one may take the subject.
+            StreamSubjects target =
+                    Objects.requireNonNullElse(account.streamFor(Subjects.fromUtf8(subject)), StreamSubjects.UNKNOWN);
+            unstored = !isNeverStored(config) && !mayWrite(origin, stream, subject, target);
+            boolean anonymous = origin == null || origin.user().isEmpty();
+            recipient = anonymous || mayWrite(origin, stream, subject, null) ? null : Recipient.of(origin);
         }
         Map<String, String> metadata = new HashMap<>(config.metadata());
         metadata.compute(UNSTORED_KEY, (_, _) -> unstored ? "true" : null);
+        metadata.compute(RECIPIENT_KEY, (_, _) -> recipient);
         return config.toBuilder().metadata(metadata).build();
     }
 

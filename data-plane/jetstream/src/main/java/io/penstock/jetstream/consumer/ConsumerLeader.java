@@ -284,7 +284,7 @@ public final class ConsumerLeader {
 
     // --- clients ask ----------------------------------------------------------------------------------------------
 
-    void acknowledge(AckSubject ack, String reply, byte[] body, boolean leafLinked) {
+    void acknowledge(AckSubject ack, String reply, long recipient, byte[] body, boolean leafLinked) {
         lastUsed = context.loop().steady();
         long key = ack.key(live());
         PendingSet.Entry entry = live().pending().get(key);
@@ -299,7 +299,7 @@ public final class ConsumerLeader {
         AckBody parsed = AckBody.parse(body);
         acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
-            pull(ack.stream(), reply, parsed.rest());
+            pull(ack.stream(), reply, recipient, parsed.rest());
         } else if (reply != null) {
             acks.afterAll(() -> progress.confirm(reply));
         }
@@ -310,9 +310,9 @@ public final class ConsumerLeader {
     }
 
     /** @param stream the stream's name as the request has it, in wire bytes */
-    void pull(String stream, String reply, byte[] body) {
+    void pull(String stream, String reply, long recipient, byte[] body) {
         lastUsed = context.loop().steady();
-        delivery.pull(stream, reply, body);
+        delivery.pull(stream, reply, recipient, body);
         chargeMemory();
     }
 

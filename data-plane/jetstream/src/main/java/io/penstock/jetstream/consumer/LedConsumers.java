@@ -450,7 +450,7 @@ public final class LedConsumers implements StreamEvents {
     }
 
     /** Takes a pull request for a consumer that {@link #get} finds. */
-    public void pull(String stream, String name, String reply, byte[] body) {
+    public void pull(String stream, String name, String reply, long recipient, byte[] body) {
         if (!serving) {
             return;
         }
@@ -464,7 +464,7 @@ public final class LedConsumers implements StreamEvents {
             }
             leader = activate(machine.consumer(name));
         }
-        leader.pull(Subjects.fromUtf8(stream), reply, body);
+        leader.pull(Subjects.fromUtf8(stream), reply, recipient, body);
         inactivity.used(leader);
     }
 
@@ -543,11 +543,12 @@ public final class LedConsumers implements StreamEvents {
         }
 
         @Override
-        public void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked) {
+        public void acknowledge(
+                String consumer, AckSubject ack, String reply, long recipient, byte[] body, boolean leafLinked) {
             if (serving && !context.held().getAsBoolean() && !isStandby(consumer)) {
                 ConsumerLeader leader = active.get(consumer);
                 leader = leader == null ? activate(machine.consumer(consumer)) : leader;
-                leader.acknowledge(ack, reply, body, leafLinked);
+                leader.acknowledge(ack, reply, recipient, body, leafLinked);
                 inactivity.used(leader);
             }
         }

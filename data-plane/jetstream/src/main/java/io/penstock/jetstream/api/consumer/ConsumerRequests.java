@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
@@ -137,7 +138,8 @@ public final class ConsumerRequests {
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");
         } else {
-            owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), call.body());
+            long recipient = Recipient.parse(Headers.value(call.headers(), Recipient.HEADER));
+            owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), recipient, call.body());
         }
     }
 

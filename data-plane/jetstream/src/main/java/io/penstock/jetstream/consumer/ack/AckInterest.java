@@ -3,11 +3,13 @@ package io.penstock.jetstream.consumer.ack;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -29,7 +31,8 @@ public final class AckInterest {
         boolean takes(String consumer);
 
         /** @param leafLinked whether the ack may be meant for another domain, or for a stream that had this name */
-        void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked);
+        void acknowledge(
+                String consumer, AckSubject ack, String reply, long recipient, byte[] body, boolean leafLinked);
     }
 
     private final ConsumerContext context;
@@ -74,6 +77,9 @@ public final class AckInterest {
             return;
         }
         String reply = message.reply();
+        long recipient = message.headersLength() == 0
+                ? Recipient.ANY
+                : Recipient.parse(Headers.value(Messages.headers(message), Recipient.HEADER));
         byte[] body = Messages.payload(message);
         context.loop().execute(() -> {
             String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
@@ -85,7 +91,7 @@ public final class AckInterest {
                     || context.account().remote().formerNames().isTaken(config);
             if (receiver.takes(consumer)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
-                    receiver.acknowledge(consumer, ack, reply, body, mayBeForeign);
+                    receiver.acknowledge(consumer, ack, reply, recipient, body, mayBeForeign);
                 }
             } else if (!shared && !mayBeForeign) {
                 noResponders(subject, reply);

@@ -296,7 +296,7 @@ public final class Delivery {
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
         if (push != null) {
-            Outcome outcome = outlet.deliver(push.authority(), push.subject(), out, deliveries);
+            Outcome outcome = outlet.deliver(push.authority(), push.recipient(), push.subject(), out, deliveries);
             // A mirror or source must not pass over a message.
             if (outcome == Outcome.WITHHELD
                     && ConsumerRules.counts(config())
@@ -318,7 +318,11 @@ public final class Delivery {
                 waiter = pulls.next(unnamed, backlog, now)) {
             Outgoing named = out.renamed(subjectNames, waiter.names());
             Outcome outcome = outlet.deliver(
-                    Authority.REPLY, waiter.reply(), named.pinned(pulls.pin().id()), deliveries);
+                    Authority.REPLY,
+                    waiter.recipient(),
+                    waiter.reply(),
+                    named.pinned(pulls.pin().id()),
+                    deliveries);
             if (outcome == Outcome.WITHHELD) {
                 return withheld(message, again, now);
             }
@@ -363,7 +367,7 @@ public final class Delivery {
     // --- receivers ------------------------------------------------------------------------------------------------
 
     /** Takes a pull request in. An account that is out of memory may have one waiting for each consumer. */
-    public void pull(String stream, String reply, byte[] body) {
+    public void pull(String stream, String reply, long recipient, byte[] body) {
         if (pulls == null) {
             context.status(reply, "409 Consumer is push based", "");
             return;
@@ -377,7 +381,7 @@ public final class Delivery {
         if (refusal == null) {
             String names =
                     stream.equals(streamToken) ? subjectNames : stream + subjectNames.substring(streamToken.length());
-            pulls.request(names, reply, body);
+            pulls.request(names, reply, recipient, body);
         } else {
             pulls.dropDead(context.loop().steady());
             context.refusePull(reply, refusal);

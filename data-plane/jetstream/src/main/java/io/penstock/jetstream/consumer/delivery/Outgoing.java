@@ -69,8 +69,8 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
     }
 
     /** Hands it to the subscribers of {@code route}. */
-    Outcome deliver(AccountContext account, Authority authority, String route) {
-        return account.deliver(authority, route, subject, reply, headers, payload);
+    Outcome deliver(AccountContext account, Authority authority, long recipient, String route) {
+        return account.deliver(authority, recipient, route, subject, reply, headers, payload);
     }
 
     /** What it counts for in limits of bytes. */

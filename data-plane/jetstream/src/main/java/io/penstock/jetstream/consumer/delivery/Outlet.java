@@ -4,6 +4,7 @@ import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.internal.InternalClient.Outcome;
+import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
@@ -24,7 +25,7 @@ final class Outlet {
     private static final int ITEM_BYTES = 160;
 
     /** @param mark null unless the message is to be held */
-    private record Item(Authority authority, String route, Outgoing message, HoldMark mark) {}
+    private record Item(Authority authority, long recipient, String route, Outgoing message, HoldMark mark) {}
 
     private final AccountContext account;
     private final ProgressWriter progress;
@@ -42,17 +43,17 @@ final class Outlet {
     }
 
     /** If the message is received, the caller notes the delivery within this turn. */
-    Outcome deliver(Authority authority, String route, Outgoing plain, int deliveries) {
+    Outcome deliver(Authority authority, long recipient, String route, Outgoing plain, int deliveries) {
         ConsumerFeatures features = progress.features();
         HoldMark mark = features.holds() ? mark(plain, deliveries) : null;
         Outgoing message = mark == null ? plain : plain.marked(mark);
         if (waitingBytes == 0 && features.keyToken() == 0) {
-            return message.deliver(account, authority, route);
+            return message.deliver(account, authority, recipient, route);
         }
         if (!account.hasInterest(route)) {
             return Outcome.NO_RECEIVER;
         }
-        queue(new Item(authority, route, message, mark));
+        queue(new Item(authority, recipient, route, message, mark));
         return Outcome.RECEIVED;
     }
 
@@ -71,7 +72,7 @@ final class Outlet {
         if (waitingBytes == 0) {
             account.send(authority, route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(authority, route, new Outgoing(route, reply, headers, Headers.NONE), null));
+            queue(new Item(authority, Recipient.ANY, route, new Outgoing(route, reply, headers, Headers.NONE), null));
         }
     }
 
@@ -96,7 +97,7 @@ final class Outlet {
 
     private void send(Item item) {
         waitingBytes -= bytes(item);
-        Outcome outcome = item.message.deliver(account, item.authority, item.route);
+        Outcome outcome = item.message.deliver(account, item.authority, item.recipient, item.route);
         if (outcome == Outcome.NO_RECEIVER && item.mark != null) {
             // The worker left while the message waited for the log.
             account.request(item.message.reply(), null, Headers.NONE, item.mark.nak(Stage.UNSENT));

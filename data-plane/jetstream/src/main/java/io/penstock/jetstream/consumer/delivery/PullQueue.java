@@ -60,7 +60,7 @@ final class PullQueue {
     // --- requests -------------------------------------------------------------------------------------------------
 
     /** Takes a request in. */
-    void request(String names, String reply, byte[] body) {
+    void request(String names, String reply, long recipient, byte[] body) {
         PullRequest request;
         try {
             request = PullBody.parse(body);
@@ -93,7 +93,7 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        PullWaiter waiter = new PullWaiter(names, reply, request, priority(request), expires, now);
+        PullWaiter waiter = new PullWaiter(names, reply, recipient, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
         longestReply = Math.max(

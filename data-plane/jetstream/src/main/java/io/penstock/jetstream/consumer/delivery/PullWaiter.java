@@ -10,6 +10,7 @@ final class PullWaiter {
 
     private final String names;
     private final String reply;
+    private final long recipient;
     private final long expires;
     private final boolean noWait;
     private final long heartbeat;
@@ -30,9 +31,10 @@ final class PullWaiter {
      * @param expires by the steady clock, 0 for never
      * @param priority the lower, the sooner it is served
      */
-    PullWaiter(String names, String reply, PullRequest request, int priority, long expires, long now) {
+    PullWaiter(String names, String reply, long recipient, PullRequest request, int priority, long expires, long now) {
         this.names = names;
         this.reply = reply;
+        this.recipient = recipient;
         this.left = request.batch();
         this.bytesLeft = request.maxBytes();
         this.limitsBytes = request.maxBytes() > 0;
@@ -46,6 +48,10 @@ final class PullWaiter {
         long heartbeat = request.idleHeartbeat();
         this.heartbeat = heartbeat <= 0 ? 0 : Math.clamp(heartbeat, SHORTEST_HEARTBEAT, GoTime.LONGEST_WAIT);
         this.nextHeartbeat = this.heartbeat == 0 ? Long.MAX_VALUE : now + this.heartbeat;
+    }
+
+    long recipient() {
+        return recipient;
     }
 
     /** The stream and the consumer as the request named them, as tokens of a subject. */

@@ -37,6 +37,7 @@ final class PushDelivery {
     private final Outlet outlet;
     private String subject;
     private Authority authority;
+    private long recipient;
     private InternalSubscription watch;
     private boolean active;
     private long inactiveSince = Long.MIN_VALUE;
@@ -66,10 +67,15 @@ final class PushDelivery {
         return authority;
     }
 
+    long recipient() {
+        return recipient;
+    }
+
     void start() {
         ConsumerConfig config = progress.live().config();
         subject = Subjects.fromUtf8(config.deliverSubject());
         authority = DeliverRights.authority(config);
+        recipient = DeliverRights.recipient(config);
         lastSent = context.loop().steady();
         String watched = subject;
         active = account.hasInterest(watched);
