@@ -144,6 +144,8 @@ class ForeignWritesWireTest {
                 "'sources':[{'name':'%s','external':{'api':'$JS.hub.API'},'consumer':{'name':'d',%s}}]"
                         .formatted(jobs, named));
         owner.await("CONSUMER.INFO." + jobs + ".d", "/push_bound", true);
+        edge.nats().subscribe(subject, "audit");
+        settle(owner.nats(), edge.nats());
         Subscription delivered = listen(subject);
         // The source expects the second delivery next, which is the one that an ack can pull.
         owner.publish(jobs, 1, 1);
@@ -171,6 +173,31 @@ class ForeignWritesWireTest {
 
         owner.publish(jobs, 2, 3);
         assertThat(edge.texts(jobs, 3)).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void anotherUsersEdgeSiteReceivesAndAcknowledgesAReadersDeliveries() throws Exception {
+        owner.stream("MOVED", "'retention':'workqueue'" + PLACED);
+        owner.publish("MOVED", 1, 1);
+        tenant.connect("e0", "a-preset").consumer("MOVED", "d", "'deliver_subject':'_INBOX.moved'");
+        Message foreign = edge.nats().subscribe("_INBOX.moved").nextMessage(PATIENCE);
+        assertThat(foreign.metaData().deliveredCount()).isEqualTo(2);
+        foreign.ack();
+        owner.await("STREAM.INFO.MOVED", "/state/messages", 0);
+    }
+
+    @Test
+    void aSourceCopiesFromAConsumerWhoseCreatorMayPublishToItsSubject() throws Exception {
+        owner.stream("NAMED", "'placement':{'tags':['e0']}");
+        owner.publish("NAMED", 1, 2);
+        String named = "'deliver_subject':'mine.named'";
+        tenant.connect("e0", "a-preset")
+                .require(
+                        "CONSUMER.CREATE.NAMED.d",
+                        "{'stream_name':'NAMED','config':{'durable_name':'d','ack_policy':'flow_control'," + named
+                                + "}}");
+        owner.stream("NAMED_COPY", "'sources':[{'name':'NAMED','consumer':{'name':'d'," + named + "}}]" + PLACED);
+        assertThat(owner.texts("NAMED_COPY", 2)).containsExactly("1", "2");
     }
 
     @Test

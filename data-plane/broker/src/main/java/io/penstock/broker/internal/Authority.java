@@ -5,6 +5,8 @@ public enum Authority {
     /** An answer on a subject that a requester chose. No service acts on it, and no managed account stores it. */
     REPLY,
 
+    /** A delivery whose user may publish to its subject, but not overwrite a stream. Only mirrors and sources store it. */
+    COPY,
     /** An event, or a message on a subject that an entitled user configured. Streams store it; no service acts on it. */
     DATA,
 

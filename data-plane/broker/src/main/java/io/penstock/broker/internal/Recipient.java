@@ -1,15 +1,17 @@
 package io.penstock.broker.internal;
 
 import io.penstock.protocol.jetstream.NatsHash;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
- * Identifies the user who asked for deliveries on a subject that it may not publish to. They cross only that user's leaf
- * links, because a nats-server's mirror or source stores the deliveries of any consumer with the expected name.
+ * Identifies the user who asked for deliveries on a subject that it may not publish to. An edge site's mirror or source stores the
+ * deliveries of any consumer with the expected name, so other users' leaf links pass them on as redeliveries, which it skips.
  *
  * <p>An id is eight letters and digits, packed into a long.
  */
 public final class Recipient {
-    /** The id of a delivery that may cross any link. */
+    /** The id of a delivery that crosses any link unchanged. */
     public static final long ANY = 0;
 
     /** The header of a pull request that carries the id. */
@@ -19,7 +21,11 @@ public final class Recipient {
 
     /** A user keeps its id when its keys change. */
     public static String of(MessageOrigin user) {
-        return NatsHash.of(user.nameTag().isEmpty() ? user.user() : user.nameTag());
+        return NatsHash.of(user.account() + " " + (user.nameTag().isEmpty() ? user.user() : user.nameTag()));
+    }
+
+    public static String text(long id) {
+        return new String(ByteBuffer.allocate(Long.BYTES).putLong(id).array(), StandardCharsets.US_ASCII);
     }
 
     /** Returns {@link #ANY} for null and for any other text that is no id. */

@@ -244,7 +244,6 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 subject,
                 terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
-                || isForAnotherUser(message, place)
                 || isTooLarge(message, changed == null ? message.headersLength() : changed.length)) {
             message.withhold();
             return false;
@@ -253,6 +252,10 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             return false;
         }
         Outbox outbox = from.outbox(this);
+        String ack = isForAnotherUser(message) ? message.reply() : null;
+        if (ack != null) {
+            message.setReply(UnstoredAnswers.asRedelivery(ack));
+        }
         if (changed == null) {
             LeafEncoder.write(outbox, message, subject, place, headers);
         } else {
@@ -261,13 +264,15 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             LeafEncoder.write(outbox, message, subject, place, headers);
             message.content().setHeaders(original);
         }
+        if (ack != null) {
+            message.setReply(ack);
+        }
         outbox.passFrom(watch.pieceBytes());
         return true;
     }
 
-    /** Queue groups get every user's deliveries, since no mirror or source listens in one. */
-    private boolean isForAnotherUser(Envelope message, int place) {
-        if (message.recipient() == Recipient.ANY || message.choices().length(place) > 0) {
+    private boolean isForAnotherUser(Envelope message) {
+        if (message.recipient() == Recipient.ANY) {
             return false;
         }
         if (recipient == Recipient.ANY) {

@@ -53,10 +53,10 @@ final class LeafPublisher {
     private final Router router;
     private final Origin origin;
     private final Consumer<Slice> onMapped;
+    private final Predicate<String> imported;
 
     private LinkTerms terms;
     private LocalAccount account;
-    private final Predicate<String> imported = subject -> account.graph().importsService(subject);
     private AccountLane counters;
     private byte[] cluster;
     private PublishGuard guard;
@@ -76,6 +76,7 @@ final class LeafPublisher {
     /** @param onMapped hears the new subject of each message that a mapping changes */
     LeafPublisher(LeafConnection link, RouteParser parser, Consumer<Slice> onMapped) {
         this.link = link;
+        this.imported = subject -> account.graph().importsService(subject);
         this.parser = parser;
         this.onMapped = onMapped;
         this.router = link.context.clients().routers().of(link.lane);

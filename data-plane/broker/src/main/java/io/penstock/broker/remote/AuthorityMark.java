@@ -28,6 +28,7 @@ final class AuthorityMark {
     static void write(Envelope message, byte[] out, int at) {
         char letter = switch (message.authority()) {
             case REPLY -> 'r';
+            case COPY -> 'm';
             case DATA -> 'd';
             case FOREIGN_ACK -> 'a';
             case COMMAND -> 'c';
@@ -63,6 +64,7 @@ final class AuthorityMark {
                 switch (Character.toLowerCase(letter)) {
                     case 'c' -> Authority.COMMAND;
                     case 'a' -> Authority.FOREIGN_ACK;
+                    case 'm' -> Authority.COPY;
                     case 'd' -> Authority.DATA;
                     default -> Authority.REPLY;
                 });

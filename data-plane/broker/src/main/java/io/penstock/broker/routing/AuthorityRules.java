@@ -55,7 +55,7 @@ public final class AuthorityRules {
             return true;
         }
         if (!isService(subject)) {
-            return message.authority() != Authority.DATA
+            return (message.authority() != Authority.DATA && message.authority() != Authority.COPY)
                     || !(ManagementSubjects.isInbox(subject) || matches(NODE_INBOXES, subject));
         }
         // Services read the subject that a delivery shows, so no delivery may reach one.
@@ -64,7 +64,7 @@ public final class AuthorityRules {
                     case COMMAND -> true;
                     case FOREIGN_ACK -> isAck(subject);
                     case DATA -> !isAck(subject) && matches(WRITES, subject);
-                    case REPLY -> false;
+                    case REPLY, COPY -> false;
                 };
     }
 
@@ -91,6 +91,7 @@ public final class AuthorityRules {
     static boolean mayHandle(Envelope message, SubscriptionEntry sub, MessageTarget function) {
         return switch (message.authority()) {
             case COMMAND, DATA -> true;
+            case COPY -> !function.isStream();
             case FOREIGN_ACK -> function.leavesAccount();
             case REPLY -> !function.stores() || !sub.original().account().isManaged();
         };

@@ -22,6 +22,9 @@ public final class DeliverRights {
     /** Marks a consumer whose deliveries no stream stores. Clients ignore keys with this prefix when they compare. */
     private static final String UNSTORED_KEY = "_nats.deliver.unstored";
 
+    /** The value of that mark if mirrors and sources still store them. */
+    private static final String EXCEPT_COPIES = "except_copies";
+
     private static final String RECIPIENT_KEY = "_nats.deliver.recipient";
 
     private DeliverRights() {}
@@ -33,7 +36,14 @@ public final class DeliverRights {
 
     /** The authority of a push consumer's deliveries. */
     public static Authority authority(ConsumerConfig config) {
-        return isNeverStored(config) || config.metadata().containsKey(UNSTORED_KEY) ? Authority.REPLY : Authority.DATA;
+        if (isNeverStored(config)) {
+            return Authority.REPLY;
+        }
+        return switch (config.metadata().get(UNSTORED_KEY)) {
+            case null -> Authority.DATA;
+            case EXCEPT_COPIES -> Authority.COPY;
+            default -> Authority.REPLY;
+        };
     }
 
     /**
@@ -47,22 +57,23 @@ public final class DeliverRights {
         if (subject.isEmpty()) {
             return config;
         }
-        boolean unstored;
+        String unstored;
         String recipient;
         if (stored != null && stored.deliverSubject().equals(subject)) {
-            unstored = !isNeverStored(config) && authority(stored) == Authority.REPLY;
+            unstored = isNeverStored(stored) ? "true" : stored.metadata().get(UNSTORED_KEY);
             recipient = stored.metadata().get(RECIPIENT_KEY);
         } else {
             check(origin, account.account(), stream, subject, JsError.CONSUMER_INVALID_DELIVER_SUBJECT);
             // An edge site's stream or a later one may take the subject.
             StreamSubjects target =
                     Objects.requireNonNullElse(account.streamFor(Subjects.fromUtf8(subject)), StreamSubjects.UNKNOWN);
-            unstored = !isNeverStored(config) && !mayWrite(origin, stream, subject, target);
+            boolean publishes = mayWrite(origin, stream, subject, null);
+            unstored = mayWrite(origin, stream, subject, target) ? null : publishes ? EXCEPT_COPIES : "true";
             boolean anonymous = origin == null || origin.user().isEmpty();
-            recipient = anonymous || mayWrite(origin, stream, subject, null) ? null : Recipient.of(origin);
+            recipient = anonymous || publishes ? null : Recipient.of(origin);
         }
         Map<String, String> metadata = new HashMap<>(config.metadata());
-        metadata.compute(UNSTORED_KEY, (_, _) -> unstored ? "true" : null);
+        metadata.compute(UNSTORED_KEY, (_, _) -> isNeverStored(config) ? null : unstored);
         metadata.compute(RECIPIENT_KEY, (_, _) -> recipient);
         return config.toBuilder().metadata(metadata).build();
     }

@@ -16,6 +16,7 @@ final class DeliveryReply {
     /** Where each token begins, and one more for the end. */
     private final int[] starts = new int[LONG_TOKENS + 1];
 
+    long deliveries;
     long streamSequence;
     long consumerSequence;
     long time;
@@ -37,6 +38,7 @@ final class DeliveryReply {
                 || !reply.startsWith(consumer, starts[name])) {
             return false;
         }
+        deliveries = number(reply, name + 1);
         streamSequence = number(reply, name + 2);
         consumerSequence = number(reply, name + 3);
         time = number(reply, name + 4);

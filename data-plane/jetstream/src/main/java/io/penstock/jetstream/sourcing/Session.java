@@ -103,6 +103,10 @@ final class Session implements CopyHandler {
         if (!delivery.read(message.reply(), consumer.name())) {
             return message.payloadLength() == 0 && control(Messages.headers(message), message.reply());
         }
+        if (delivery.deliveries > 1 && message.isFromHub()) {
+            // A hub marks another user's deliveries like this, and nats-server skips them too.
+            return false;
+        }
         heard = true;
         awaitsFlow = false;
         boolean needed =

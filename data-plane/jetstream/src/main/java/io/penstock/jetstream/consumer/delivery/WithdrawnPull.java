@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -23,7 +24,10 @@ public final class WithdrawnPull {
         byte[] body = waiter.isCount()
                 ? Integer.toString(waiter.left()).getBytes(StandardCharsets.US_ASCII)
                 : JetStreamJson.write(waiter.remainder(now));
-        if (!account.request(subject, waiter.reply(), Headers.NONE, body)) {
+        byte[] headers = waiter.recipient() == Recipient.ANY
+                ? Headers.NONE
+                : Headers.of(Recipient.HEADER + ": " + Recipient.text(waiter.recipient()) + "\r\n");
+        if (!account.request(subject, waiter.reply(), headers, body)) {
             refuse();
         }
     }
