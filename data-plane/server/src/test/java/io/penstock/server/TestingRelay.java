@@ -67,7 +67,10 @@ final class TestingRelay implements AutoCloseable {
         if (operation.startsWith("RS") && line.get(1).equals("A") && isShared(line.get(2))) {
             leaf.send("LS" + operation.charAt(2) + " " + line.get(2));
         } else if (content != null) {
-            String rest = String.join(" ", line.subList(3, line.size())).replaceFirst("^= (\\S+) (\\S+)", "$2@$1");
+            // The authority mark looks like a queue group, and only routes carry it.
+            String rest = String.join(" ", line.subList(3, line.size()))
+                    .replaceFirst("(?:\\+ (\\S+ )|\\| )\\x00%\\w+ ", "$1")
+                    .replaceFirst("^= (\\S+) (\\S+)", "$2@$1");
             leaf.send((operation.equals("HMSG") ? "HMSG " : "LMSG ") + line.get(2) + " " + rest + "\r\n" + content);
         }
     }

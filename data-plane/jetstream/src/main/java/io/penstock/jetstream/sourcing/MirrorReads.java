@@ -53,12 +53,15 @@ public final class MirrorReads {
 
     /**
      * Whether a mirror that {@link #answers} may lack what its origin acknowledged at this moment of the steady clock. The
-     * mirror of an external origin is exempt, because it takes all gets, also while the origin is well.
+     * mirror of an external origin is exempt, because it takes all gets, also while the origin is well. So is that of a
+     * deleted origin, which has nothing newer.
      */
     public static boolean mayLack(StreamLeader mirror, long ackedAt) {
         SourceLink link = mirror.feature(SourceLinks.class).link(Source.MIRROR_KEY);
         GroupLoop loop = mirror.group().loop();
-        return link.source().config().external() == null
+        StreamSource origin = link.source().config();
+        return origin.external() == null
+                && new StreamLookup(mirror.group(), mirror.account()).exists(origin.name())
                 && loop.now() - link.completeAt() + TRANSIT_NANOS > loop.steady() - ackedAt;
     }
 
