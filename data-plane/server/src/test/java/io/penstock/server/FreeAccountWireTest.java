@@ -21,7 +21,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,29 +121,6 @@ class FreeAccountWireTest {
         }
     }
 
-    /** Only measures. Run it with {@code -Dreads.seconds=10}, and PENSTOCK_BROKER for another broker. */
-    @ParameterizedTest
-    @ValueSource(ints = {3, 1})
-    @EnabledIfSystemProperty(named = "reads.seconds", matches = "\\d+")
-    void rateOfPlainGets(int declared) throws Exception {
-        String stream = "RATE" + declared;
-        stream(stream, declared, "");
-        int seconds = Integer.getInteger("reads.seconds");
-        try (TestingClient client = nodes.connect((leader(stream) + 1) % 3, "a")) {
-            client.publish(stream, 1, 1);
-            for (int round = 1; round <= 4; round++) {
-                long gets = 0;
-                long end = System.nanoTime() + seconds * 1_000_000_000L;
-                while (System.nanoTime() < end) {
-                    Message got = client.nats().request("$JS.API.DIRECT.GET." + stream + "." + stream, null, PATIENCE);
-                    gets += got.isStatusMessage() ? 0 : 1;
-                }
-                System.out.printf(
-                        "declared %d, round %d: %d gets/s through a follower%n", declared, round, gets / seconds);
-            }
-        }
-    }
-
     @Test
     void aGetTellsTheReplicaOfItsClientsPublishOrPurge() throws Exception {
         stream("MARKED", 3, "");
@@ -191,7 +167,7 @@ class FreeAccountWireTest {
         for (int node = 0; node < 3; node++) {
             String name = "n" + node;
             assertThat(nodes.node(node).json("jsz?streams=true").findValue("stream_detail"))
-                    .filteredOn(stream -> stream.path("name").asText().startsWith("M"))
+                    .filteredOn(stream -> stream.path("name").asText().matches("MIRROR|MERGED"))
                     .hasSize(2)
                     .allMatch(stream -> (stream.has("mirror") || stream.has("sources"))
                             == stream.at("/cluster/leader").asText().equals(name));
