@@ -9,6 +9,7 @@ import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.function.BooleanSupplier;
@@ -133,9 +134,12 @@ public final class AccountContext {
         return spansRegions() ? shared.remote() : RemoteStreams.NONE;
     }
 
-    /** Whether a failover mirror has replaced this stream, or its promotion is under way. */
-    public boolean isFailedOver(StreamConfig stream) {
-        return Standing.takesName(remote().standing(stream).successor(), stream);
+    /** The role of a stream of this region, by what this node knows of the others. */
+    public StreamRole role(StreamConfig stream) {
+        if (!Standing.takesName(remote().standing(stream).successor(), stream)) {
+            return StreamRole.of(stream);
+        }
+        return remote().formerNames().isTaken(stream) ? StreamRole.SUPERSEDED : StreamRole.HANDING_OVER;
     }
 
     public boolean isManaged() {

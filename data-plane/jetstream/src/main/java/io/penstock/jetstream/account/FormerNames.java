@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +28,7 @@ public final class FormerNames {
     public void set(String region, String name, StreamConfig config) {
         Predicate<RemoteStream> same =
                 stream -> stream.region().equals(region) && stream.name().equals(name);
-        List<String> names = config != null && Failover.isPromoted(config) ? Failover.names(config) : List.of();
+        List<String> names = config != null && StreamRole.of(config).isPromoted() ? Failover.names(config) : List.of();
         Set<String> affected = new HashSet<>(names);
         byName.getOrDefault(name, List.of()).stream()
                 .filter(same)

@@ -33,7 +33,7 @@ import io.penstock.jetstream.host.ApiHandler;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.header.Headers;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -144,7 +144,7 @@ public final class JsApi implements ApiHandler {
             return;
         }
         ObjectNode fields = JetStreamJson.tree(Views.stream(stream, true, true, null, null));
-        if (Failover.isPromoted(assignment.config())) {
+        if (StreamRole.of(assignment.config()).isPromoted()) {
             fields.withObjectProperty("config")
                     .put("name", RequestBodies.streamName(request.body(), assignment.stream()));
         }

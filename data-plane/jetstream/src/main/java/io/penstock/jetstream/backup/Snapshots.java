@@ -7,7 +7,7 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -111,7 +111,7 @@ public final class Snapshots {
 
     /** A restored failover mirror copies its origin's consumers again. Restored ones would pass for its own. */
     private static Collection<ConsumerState> saved(StreamMachine machine, Collection<ConsumerState> all) {
-        return Failover.isMirror(machine.config())
+        return StreamRole.of(machine.config()).isStandby()
                 ? all.stream()
                         .filter(consumer -> !ConsumerCopy.waits(machine.config(), consumer))
                         .toList()

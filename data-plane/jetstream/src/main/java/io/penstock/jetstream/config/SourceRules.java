@@ -3,9 +3,9 @@ package io.penstock.jetstream.config;
 import io.penstock.broker.Management;
 import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.transport.Slice;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
@@ -107,7 +107,7 @@ final class SourceRules {
         transforms(mirror, MIRROR, Subjects::overlap);
         // The name becomes a token of the requests, so it is checked for an external origin too.
         refuseIf(!StreamConfigRules.isName(mirror.name()), JsError.MIRROR_INVALID_STREAM_NAME);
-        if (Failover.isMirror(config)) {
+        if (StreamRole.of(config).isStandby()) {
             failover(mirror);
         }
         StreamConfig origin = origin(mirror, MIRROR);

@@ -2,6 +2,7 @@ package io.penstock.jetstream.config;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
@@ -440,12 +441,12 @@ public final class StreamConfigRules {
         }
         if (next.mirror() != null) {
             stays(
-                    Failover.isMirror(before),
-                    Failover.isMirror(next),
+                    StreamRole.of(before).isStandby(),
+                    StreamRole.of(next).isStandby(),
                     "turn off " + Failover.KEY + ": delete the mirror");
         }
         if (next.retention() != before.retention()
-                && !Failover.isMirror(before)
+                && !StreamRole.of(before).isStandby()
                 && (before.retention() == RetentionPolicy.WORKQUEUE || next.retention() == RetentionPolicy.WORKQUEUE)) {
             throw invalid("stream configuration update can not change retention policy to/from workqueue");
         }
@@ -455,6 +456,7 @@ public final class StreamConfigRules {
         if (next.mirror() != null && !next.mirror().equals(before.mirror())) {
             throw JsError.STREAM_MIRROR_NOT_UPDATABLE.raise();
         }
+        assert StreamRole.of(before).canBecome(StreamRole.of(next));
         if (before.allowMsgTtl() && !next.allowMsgTtl()) {
             throw invalid("message TTL status can not be disabled");
         }

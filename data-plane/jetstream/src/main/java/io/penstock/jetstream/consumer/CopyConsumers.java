@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
@@ -98,9 +99,9 @@ final class CopyConsumers {
         List<String> origins = Failover.names(context.machine().config());
         Stream.concat(inRegion, elsewhere)
                 .filter(copy -> copy.mirror() != null || !copy.sources().isEmpty())
-                .filter(copy -> !Failover.isMirror(copy)
+                .filter(copy -> !StreamRole.of(copy).isStandby()
                         && !copy.sealed()
-                        && !context.account().isFailedOver(copy))
+                        && !context.account().role(copy).yields())
                 .forEach(copy -> {
                     for (Source source : Source.allOf(copy).values()) {
                         StreamSource from = source.config();

@@ -4,8 +4,7 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.source.Failover;
-import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.jetstream.state.source.StreamRole;
 
 /** Decides which consumers of a stream do not work because of a regional failover. Owned by the loop. */
 final class Standby {
@@ -15,8 +14,8 @@ final class Standby {
     /** Consumers with a lower id were here when the stream was replaced. Later ones read what it still has. */
     private int replacedBelowId;
 
-    private boolean handingOver;
-    private boolean mirror;
+    /** Null before the first update. */
+    private StreamRole role;
 
     Standby(AccountContext account, StreamMachine machine) {
         this.account = account;
@@ -25,18 +24,16 @@ final class Standby {
 
     /** Looks at the configuration and the other regions again; returns whether anything changed. */
     boolean update() {
-        StreamConfig config = machine.config();
-        boolean failedOver = account.isFailedOver(config);
-        boolean replaced = failedOver && account.remote().formerNames().isTaken(config);
-        boolean changed = replaced != (replacedBelowId > 0)
-                || handingOver != (failedOver && !replaced)
-                || mirror != Failover.isMirror(config);
-        if (changed) {
-            replacedBelowId = replaced ? machine.consumerTable().nextId() : 0;
-            handingOver = failedOver && !replaced;
-            mirror = Failover.isMirror(config);
+        StreamRole next = account.role(machine.config());
+        if (next == role) {
+            return false;
         }
-        return changed;
+        // Changes of the configuration are checked when they are asked for, and several may pass between two updates.
+        assert role == null || !role.yields() || role.canBecome(next) : role + " to " + next;
+        role = next;
+        replacedBelowId =
+                role == StreamRole.SUPERSEDED ? machine.consumerTable().nextId() : 0;
+        return true;
     }
 
     /** Whether the consumer takes no pulls or acks, delivers nothing and does not expire. */
@@ -46,6 +43,6 @@ final class Standby {
 
     /** While a promotion is under way, workers get no more messages but their acks still count. */
     boolean handingOver() {
-        return handingOver;
+        return role == StreamRole.HANDING_OVER;
     }
 }

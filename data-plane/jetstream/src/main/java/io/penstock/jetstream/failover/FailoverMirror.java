@@ -8,10 +8,10 @@ import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.FailoverRecord;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
@@ -59,7 +59,7 @@ public final class FailoverMirror implements StreamFeature {
     @Override
     public void reconfigured() {
         StreamConfig config = machine.config();
-        if (!Failover.isMirror(config) || config.sealed() || MetadataFlag.SUSPENDED.isSet(config)) {
+        if (!StreamRole.of(config).isStandby() || config.sealed() || MetadataFlag.SUSPENDED.isSet(config)) {
             stop();
         } else if (timer == null) {
             timer = stream.group().loop().schedule(0, this::tick);

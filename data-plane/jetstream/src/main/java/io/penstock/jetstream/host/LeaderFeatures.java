@@ -7,7 +7,7 @@ import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.sourcing.TtlScan;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
@@ -28,7 +28,8 @@ final class LeaderFeatures {
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),
                     SourceLinks::new),
-            new StreamFeature.Kind(FailoverMirror.class, Failover::isMirror, FailoverMirror::new),
+            new StreamFeature.Kind(
+                    FailoverMirror.class, config -> StreamRole.of(config).isStandby(), FailoverMirror::new),
             new StreamFeature.Kind(TtlScan.class, StreamConfig::allowMsgTtl, TtlScan::new),
             new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));
 

@@ -12,7 +12,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.Slices;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class Announcer implements OwnStreams.Watcher {
     public void changed(String account, String stream) {
         StreamConfig config = control.account(account).context().spansRegions() ? streams.get(account, stream) : null;
         Account shared = control.account(account).context().shared();
-        if ((config != null && Failover.isPromoted(config))
+        if ((config != null && StreamRole.of(config).isPromoted())
                 || !shared.remote().formerNames().isEmpty()) {
             shared.remoteToChange().formerNames().set(FormerNames.HERE, stream, config);
         }

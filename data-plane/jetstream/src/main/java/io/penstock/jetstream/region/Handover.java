@@ -6,8 +6,8 @@ import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.state.header.Headers;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -84,7 +84,7 @@ final class Handover {
 
     /** A failover mirror first copies the final positions of the origin's consumers. */
     private void finish() {
-        if (!Failover.isMirror(mirror)) {
+        if (!StreamRole.of(mirror).isStandby()) {
             done.accept(SkippedSequences.NONE);
             return;
         }
@@ -97,7 +97,7 @@ final class Handover {
 
     /** Readers keep their positions under the origin's name, so a failover mirror must not use a sequence again. */
     private void chooseSkip() {
-        if (!Failover.isMirror(mirror)) {
+        if (!StreamRole.of(mirror).isStandby()) {
             done.accept(SkippedSequences.NONE);
             return;
         }

@@ -9,6 +9,7 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -62,7 +63,7 @@ final class PromoteRequest {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "the origin is deleted or suspended: restore it, or name the subjects in the request");
         }
-        boolean failover = origin != null && Failover.isMirror(stream);
+        boolean failover = origin != null && StreamRole.of(stream).isStandby();
         if (subjects.isEmpty()
                 && (origin == null
                         || (origin.subjects().isEmpty()

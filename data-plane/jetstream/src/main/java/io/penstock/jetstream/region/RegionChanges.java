@@ -14,8 +14,8 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -208,7 +208,7 @@ final class RegionChanges {
         StreamConfig before = own.get(pending.account().name(), name);
         StreamConfig config = updated(update, before);
         Runnable proceed = () -> pending.answerHere(update);
-        boolean failsOver = config != null && Failover.isMirror(before) && config.mirror() == null;
+        boolean failsOver = config != null && StreamRole.of(before).isStandby() && config.mirror() == null;
         if (config == null || (!failsOver && new HashSet<>(before.subjects()).containsAll(config.subjects()))) {
             proceed.run();
         } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {

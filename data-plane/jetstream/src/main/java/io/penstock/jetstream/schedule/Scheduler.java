@@ -66,7 +66,7 @@ public final class Scheduler implements StreamFeature {
         StreamConfig config = stream.machine().config();
         running = !config.sealed()
                 && !MetadataFlag.SUSPENDED.isSet(config)
-                && !stream.account().isFailedOver(config);
+                && !stream.account().role(config).yields();
         cancel();
         arm();
     }

@@ -4,6 +4,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
@@ -72,12 +73,12 @@ public final class SourceLinks implements StreamFeature {
         Map<String, Integer> byName = new HashMap<>();
         sources.values().forEach(source -> byName.merge(source.config().name(), 1, Integer::sum));
         StreamConfig config = stream.machine().config();
-        failedOver = stream.account().isFailedOver(config);
+        failedOver = stream.account().role(config).yields();
         ConsumerRequest.Target target = new ConsumerRequest.Target(
                 Failover.firstName(config),
                 stream.account().name(),
                 stream.group().options().domain(),
-                Failover.isMirror(config));
+                StreamRole.of(config).isStandby());
         boolean copies = Stall.ofConfig(config) == null && !failedOver;
         Map<String, SourceLink> before = new LinkedHashMap<>(links);
         Set<String> obsolete = new TreeSet<>(deletions);
@@ -116,7 +117,7 @@ public final class SourceLinks implements StreamFeature {
 
     @Override
     public void regionsChanged() {
-        if (failedOver != stream.account().isFailedOver(stream.machine().config())) {
+        if (failedOver != stream.account().role(stream.machine().config()).yields()) {
             reconfigured();
         }
     }

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -48,7 +48,7 @@ public final class FailoverRecord {
     }
 
     static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
-        if (!Failover.isMirror(stream.config())) {
+        if (!StreamRole.of(stream.config()).isStandby()) {
             return ApplyResult.Status.ABSENT;
         }
         stream.messages().touched();

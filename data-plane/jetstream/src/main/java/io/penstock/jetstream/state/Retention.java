@@ -5,7 +5,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.feature.MessageHolder;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -77,7 +77,7 @@ final class Retention {
         }
         trimming = true;
         // A failover mirror may lack consumers that its origin kept messages for.
-        boolean keepsAll = Failover.isMirror(before) && next.retention() == RetentionPolicy.INTEREST;
+        boolean keepsAll = StreamRole.of(before).isStandby() && next.retention() == RetentionPolicy.INTEREST;
         if (next.retention() != before.retention() && !keepsAll) {
             sweepFrom = 1;
         }
@@ -177,7 +177,8 @@ final class Retention {
             case WORKQUEUE -> {
                 // Only a mirror or source shares messages with a worker. Earlier releases have no such consumers.
                 // A promoted stream may also have consumers from its time as a mirror.
-                if (consumers.anyFlowControlled() || Failover.isPromoted(stream.config())) {
+                if (consumers.anyFlowControlled()
+                        || StreamRole.of(stream.config()).isPromoted()) {
                     removeUnlessNeeded(sequence);
                 } else {
                     stream.remove(sequence, null, false);
@@ -227,7 +228,7 @@ final class Retention {
 
     private boolean hasPassed(ConsumerState consumer, long sequence) {
         // Reading a job on the mirror did not do it. A copy's start is its last ack floor.
-        boolean covers = Failover.isPromoted(stream.config())
+        boolean covers = StreamRole.of(stream.config()).isPromoted()
                 ? consumer.origin() != null && ConsumerRules.counts(consumer.config())
                 : consumer.startSequence() <= sequence;
         return covers && sequence <= consumer.deliveredStream() && retains(consumer);

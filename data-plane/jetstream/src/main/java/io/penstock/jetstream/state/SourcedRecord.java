@@ -3,10 +3,10 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -99,7 +99,7 @@ public final class SourcedRecord {
         SourcePositions positions = stream.features().positions();
         SourcePosition last = positions.of(key);
         String identity = in.text();
-        if (Failover.isMirror(stream.config()) && !last.identity().equals(identity)) {
+        if (StreamRole.of(stream.config()).isStandby() && !last.identity().equals(identity)) {
             positions.put(new SourcePosition(
                     SourcePositions.FORMER_ORIGIN, last.identity(), last.sequence(), last.time(), last.storedAt()));
         }
@@ -137,7 +137,7 @@ public final class SourcedRecord {
         PublishResult result = new PublishResult();
         long lastTime = 0;
         int taken = 0;
-        boolean failover = Failover.isMirror(stream.config());
+        boolean failover = StreamRole.of(stream.config()).isStandby();
         while (in.hasMore()) {
             sequence = in.varint();
             long time = in.varint();

@@ -8,8 +8,8 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -116,7 +116,7 @@ public final class StreamMachine implements Checkpointed {
         StreamConfig before = config();
         Set<String> sourced = sources().keySet();
         configure(next);
-        if (Failover.isMirror(before)) {
+        if (StreamRole.of(before).isStandby()) {
             FailoverRecord.reconfigured(this);
         } else {
             features()

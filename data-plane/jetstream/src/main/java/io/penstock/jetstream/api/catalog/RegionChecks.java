@@ -4,7 +4,7 @@ import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -22,7 +22,8 @@ public final class RegionChecks {
 
     /** @param before its configuration so far, null for a new one */
     static void check(HostedAccount account, StreamConfig config, StreamConfig before) {
-        if (Failover.isMirror(config) && (before == null || !Failover.isMirror(before))) {
+        if (StreamRole.of(config).isStandby()
+                && (before == null || !StreamRole.of(before).isStandby())) {
             // A restored mirror may lie beside the stream that has taken over its origin's name.
             checkFailover(account, before == null ? config.mirror().name() : originOf(account, config));
         }
@@ -42,7 +43,7 @@ public final class RegionChecks {
             if (!MqttStreams.isMqtt(config.name()) && remote.config(config.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
-            if (account.context().isFailedOver(config)) {
+            if (account.context().role(config).yields()) {
                 // A restored origin is superseded from the start, and leaves its subjects to its successor.
                 List<String> kept = remote.standing(config).subjects();
                 StreamAdmission.checkOverlap(
@@ -62,7 +63,7 @@ public final class RegionChecks {
     /** Refuses what only a restore may bring back. */
     static void checkCreate(HostedAccount account, StreamConfig config) {
         AccountPolicy.checkFormerName(account, config);
-        if (Failover.isMirror(config)) {
+        if (StreamRole.of(config).isStandby()) {
             checkFailover(account, originOf(account, config));
         }
     }

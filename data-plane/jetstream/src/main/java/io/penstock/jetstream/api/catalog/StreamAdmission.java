@@ -17,6 +17,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -60,7 +61,7 @@ public final class StreamAdmission {
     public static StreamConfig forCreate(
             HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
         StreamConfig asked = request.config();
-        if (existing != null && Failover.isPromoted(existing) && declares(asked, existing)) {
+        if (existing != null && StreamRole.of(existing).isPromoted() && declares(asked, existing)) {
             return existing;
         }
         if (existing == null && request.byFormerName()) {
@@ -141,7 +142,7 @@ public final class StreamAdmission {
         StreamConfig checked = rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
         if (before.retention() == RetentionPolicy.LIMITS
                 && checked.retention() == RetentionPolicy.INTEREST
-                && !Failover.isMirror(before)
+                && !StreamRole.of(before).isStandby()
                 && isShared(call.account(), before)) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "a shared stream needs limits retention; revoke its shares first");
@@ -175,7 +176,9 @@ public final class StreamAdmission {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     feature + " not supported until every server of the cluster is upgraded");
         }
-        if (Failover.isMirror(config) && assignments != null && !assignments.supports(ClusterFeature.FAILOVER)) {
+        if (StreamRole.of(config).isStandby()
+                && assignments != null
+                && !assignments.supports(ClusterFeature.FAILOVER)) {
             throw FailoverService.notUpgraded();
         }
         if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.supports(ClusterFeature.MQTT)) {

@@ -32,7 +32,7 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.header.Headers;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -289,7 +289,7 @@ public final class ConsumerChanges {
         boolean exists = precheck(stream, id, config, action, limit);
         ByteWriter record =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
-        boolean promoted = Failover.isPromoted(stream.machine().config());
+        boolean promoted = StreamRole.of(stream.machine().config()).isPromoted();
         byte[] body = (promoted ? record.text(call.askedName(stream.name())) : record).toBytes();
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Hold());

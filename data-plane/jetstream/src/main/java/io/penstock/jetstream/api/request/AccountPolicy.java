@@ -11,6 +11,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -56,11 +57,11 @@ public final class AccountPolicy {
         }
         Assignments assignments = account.host().assignments();
         List<String> names = Failover.formerNames(given);
-        boolean keepsNames = Failover.isPromoted(given)
+        boolean keepsNames = StreamRole.of(given).isPromoted()
                 && account.context().spansRegions()
                 && (assignments == null || assignments.supports(ClusterFeature.FAILOVER))
                 && names.stream().allMatch(StreamConfigRules::isName)
-                && (account.context().isFailedOver(given) || names.stream().noneMatch(name -> isUsed(account, name)));
+                && (account.context().role(given).yields() || names.stream().noneMatch(name -> isUsed(account, name)));
         return keepsNames
                 ? SkippedSequences.of(given)
                         .setIn(Promotion.of(given).withNames(names).setIn(config))
@@ -77,8 +78,8 @@ public final class AccountPolicy {
     /** Refuses a new stream under a former name, unless it is the mirror for a failback. */
     public static void checkFormerName(HostedAccount account, StreamConfig config) {
         boolean taken = account.context().remote().formerNames().holder(config.name()) != null
-                || account.context().isFailedOver(config);
-        if (taken && !Failover.isMirror(config)) {
+                || account.context().role(config).yields();
+        if (taken && !StreamRole.of(config).isStandby()) {
             throw JsError.STREAM_NAME_EXIST.raise();
         }
     }
@@ -104,7 +105,7 @@ public final class AccountPolicy {
         boolean noted = assignments != null
                 && assignments.supports(ClusterFeature.DECLARED_REPLICAS)
                 && ReplicaCount.mayRaise(account.limits())
-                && !Failover.isMirror(config)
+                && !StreamRole.of(config).isStandby()
                 && !MqttStreams.isMqtt(config.name());
         return DeclaredReplicas.set(config, noted ? declared : DeclaredReplicas.UNKNOWN);
     }
@@ -117,7 +118,7 @@ public final class AccountPolicy {
     /** Only the server sets a promotion, because it takes subjects away from a stream of another region. */
     private static StreamConfig withPromotion(
             HostedAccount account, StreamConfig existing, StreamConfig asked, boolean promotes) {
-        if (!account.context().spansRegions() && !Failover.isPromoted(asked)) {
+        if (!account.context().spansRegions() && !StreamRole.of(asked).isPromoted()) {
             return asked;
         }
         if (!promotes) {
@@ -128,7 +129,7 @@ public final class AccountPolicy {
         String name = existing.mirror().name();
         StreamConfig origin = account.context().remote().current(name);
         Promotion next = (origin == null ? new Promotion(name, 0) : Promotion.of(origin)).next();
-        if (Failover.isMirror(existing)) {
+        if (StreamRole.of(existing).isStandby()) {
             StreamConfig holder = account.context().remote().formerNames().holder(name);
             if (holder != null && origin == null) {
                 throw JsError.STREAM_INVALID_CONFIG.raise(

@@ -13,7 +13,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
@@ -116,7 +116,7 @@ public final class Views {
     public static ObjectNode addRegions(AccountContext account, StreamMachine machine, ObjectNode info) {
         StreamLeader leader = StreamLeader.of(machine);
         FailoverMirror mirror = leader == null ? null : leader.feature(FailoverMirror.class);
-        if (mirror != null && Failover.isMirror(machine.config())) {
+        if (mirror != null && StreamRole.of(machine.config()).isStandby()) {
             mirror.describe(info.putObject("failover"));
         }
         return account.remote().standing(machine.config()).addTo(info);

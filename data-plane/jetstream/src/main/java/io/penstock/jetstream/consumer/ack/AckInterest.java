@@ -11,6 +11,7 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
@@ -87,7 +88,7 @@ public final class AckInterest {
             // After a failover, one name and sequence can mean different messages in two streams.
             StreamConfig config = context.machine().config();
             boolean mayBeForeign = leafLinked
-                    || Failover.isPromoted(config)
+                    || StreamRole.of(config).isPromoted()
                     || context.account().remote().formerNames().isTaken(config);
             if (receiver.takes(consumer)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {

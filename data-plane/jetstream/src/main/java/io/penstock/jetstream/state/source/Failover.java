@@ -4,7 +4,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reads what a stream's metadata says about regional failover. Pure. */
+/** The metadata behind a {@link StreamRole}, and the names that a stream answers to. Pure. */
 public final class Failover {
     /** With "true", a mirror also copies its origin's consumers, and takes over its name when it is promoted. */
     public static final String KEY = "penstock.failover";
@@ -14,15 +14,6 @@ public final class Failover {
 
     private Failover() {}
 
-    public static boolean isMirror(StreamConfig config) {
-        return config.mirror() != null
-                && "true".equalsIgnoreCase(config.metadata().get(KEY));
-    }
-
-    public static boolean isPromoted(StreamConfig config) {
-        return config.metadata().containsKey(NAMES_KEY);
-    }
-
     /** After a failback the list may contain the stream's own name. */
     public static List<String> formerNames(StreamConfig config) {
         String names = config.metadata().get(NAMES_KEY);
@@ -31,7 +22,7 @@ public final class Failover {
 
     /** Every name that the stream answers to, oldest first. */
     public static List<String> names(StreamConfig config) {
-        return isPromoted(config)
+        return StreamRole.of(config).isPromoted()
                 ? Stream.concat(formerNames(config).stream(), Stream.of(config.name()))
                         .distinct()
                         .toList()
