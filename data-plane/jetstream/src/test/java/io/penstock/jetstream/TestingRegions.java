@@ -99,7 +99,7 @@ final class TestingRegions {
             this.a = new Client(gateways.client(name, "A"));
         }
 
-        private void start() {
+        void start() {
             JetStreamOptions options = JetStreamOptions.builder(Path.of("/js"), name + "1")
                     .region(name)
                     .meteringAccount("M")
@@ -128,12 +128,16 @@ final class TestingRegions {
         }
 
         void restart() {
+            stop();
+            start();
+        }
+
+        void stop() {
             node.stop();
             ((GroupApplier) group.context()).roleChanged(ReplicatedLog.Role.STOPPED, "", 0);
             hosts.control().stop();
             loop.runAll();
             log.restart();
-            start();
         }
 
         Client connect(String account) {

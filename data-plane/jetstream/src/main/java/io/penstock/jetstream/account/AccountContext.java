@@ -136,10 +136,16 @@ public final class AccountContext {
 
     /** The role of a stream of this region, by what this node knows of the others. */
     public StreamRole role(StreamConfig stream) {
-        if (!Standing.takesName(remote().standing(stream).successor(), stream)) {
-            return StreamRole.of(stream);
+        Standing standing = remote().standing(stream);
+        if (!Standing.takesName(standing.successor(), stream)) {
+            return standing.inDoubt() ? StreamRole.HANDING_OVER : StreamRole.of(stream);
         }
         return remote().formerNames().isTaken(stream) ? StreamRole.SUPERSEDED : StreamRole.HANDING_OVER;
+    }
+
+    /** Whether a standby is known to have taken this stream's name, or to be taking it. */
+    public boolean isReplaced(StreamConfig stream) {
+        return Standing.takesName(remote().standing(stream).successor(), stream);
     }
 
     public boolean isManaged() {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -47,6 +48,8 @@ public final class RemoteStreams {
     /** Promoted streams, and claims of promotions, by {@link Promotion#root}. */
     private final Map<String, List<RemoteStream>> promoted = new HashMap<>();
 
+    /** By region that this process has not heard yet: the streams that had a mirror there. */
+    private final Map<String, Set<String>> awaited = new HashMap<>();
     /** Of the streams led here, those that are not clear. */
     private final Map<String, Standing> standings = new HashMap<>();
 
@@ -91,6 +94,15 @@ public final class RemoteStreams {
     public synchronized void report(String region, Map<Integer, Resources.Usage> byTier) {
         region(region).report(byTier);
         sum();
+    }
+
+    /** Keeps a stream from serving until {@link #stopAwaiting}, because its mirror in that region may have been promoted. */
+    public synchronized void await(String region, String origin) {
+        awaited.computeIfAbsent(region, _ -> new HashSet<>()).add(origin);
+    }
+
+    public synchronized void stopAwaiting(String region) {
+        awaited.remove(region);
     }
 
     private RegionStreams region(String name) {
@@ -186,7 +198,7 @@ public final class RemoteStreams {
     // --- streams of this region -----------------------------------------------------------------------------------
 
     public Standing standing(StreamConfig local) {
-        return this == NONE ? new Standing(local.subjects(), List.of(), null) : compare(local);
+        return this == NONE ? new Standing(local.subjects(), List.of(), null, false) : compare(local);
     }
 
     private synchronized Standing compare(StreamConfig local) {
@@ -209,10 +221,18 @@ public final class RemoteStreams {
                 }
             }
         });
+        boolean inDoubt = successor == null && isInDoubt(local);
         return new Standing(
-                kept,
+                inDoubt ? List.of() : kept,
                 List.copyOf(conflicts),
-                kept.size() < local.subjects().size() || Standing.takesName(successor, local) ? successor : null);
+                kept.size() < local.subjects().size() || Standing.takesName(successor, local) ? successor : null,
+                inDoubt);
+    }
+
+    private boolean isInDoubt(StreamConfig local) {
+        return local.mirror() == null
+                && awaited.values().stream()
+                        .anyMatch(origins -> Failover.names(local).stream().anyMatch(origins::contains));
     }
 
     /** A subject that the successor takes only in part stays, and is a conflict. */

@@ -11,8 +11,9 @@ import java.util.Locale;
  *
  * @param subjects those of its subjects that no promoted mirror has taken over
  * @param successor the promoted mirror that supersedes it, or null
+ * @param inDoubt whether this node has just started, and has yet to hear whether a mirror was promoted meanwhile
  */
-public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteStream successor) {
+public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteStream successor, boolean inDoubt) {
     /** What two streams have in common. */
     public enum Kind {
         NAME,

@@ -101,7 +101,7 @@ final class CopyConsumers {
                 .filter(copy -> copy.mirror() != null || !copy.sources().isEmpty())
                 .filter(copy -> !StreamRole.of(copy).isStandby()
                         && !copy.sealed()
-                        && !context.account().role(copy).yields())
+                        && !context.account().isReplaced(copy))
                 .forEach(copy -> {
                     for (Source source : Source.allOf(copy).values()) {
                         StreamSource from = source.config();

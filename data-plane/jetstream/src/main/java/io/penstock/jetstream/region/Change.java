@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
@@ -54,7 +55,12 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
                         MetadataFlag.SUSPENDED.isSet(config) ? Map.of(MetadataFlag.SUSPENDED.key(), "true") : Map.of())
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
                 .build();
-        return new Change(kind, account, name, Promotion.of(config).setIn(bare), null);
+        return new Change(
+                kind,
+                account,
+                name,
+                SkippedSequences.copy(config, Promotion.of(config).setIn(bare)),
+                null);
     }
 
     /** An estimate of the heap that it takes in another region. */

@@ -21,6 +21,8 @@ final class Follower {
 
     /** Silence is counted in ticks, so that a pause of this process does not count. */
     private static final int MAX_SILENT_TICKS = 16;
+    /** After a start, origins wait at most 15 s for a region that is heard but cannot be read. */
+    private static final int MAX_AWAITED_TICKS = 60;
 
     private final String region;
     private final RegionCopy copy;
@@ -38,6 +40,7 @@ final class Follower {
     private final List<Runnable> served = new ArrayList<>();
     private boolean reading;
     private boolean connected;
+    private long ticks;
     private int silentTicks;
     private boolean inSync;
     private boolean readSinceStart;
@@ -86,6 +89,9 @@ final class Follower {
 
     void tick() {
         silentTicks = Math.min(MAX_SILENT_TICKS, silentTicks + 1);
+        if (++ticks == MAX_AWAITED_TICKS || isSilent()) {
+            copy.stopAwaiting();
+        }
         review();
     }
 
@@ -177,6 +183,7 @@ final class Follower {
             }
             inSync = reachable;
             readSinceStart = true;
+            copy.stopAwaiting();
             head = head.epoch() == read.epoch() ? head : read;
             finish(true);
         });
@@ -196,6 +203,6 @@ final class Follower {
     void forget() {
         read = ChangeLog.Position.NONE;
         copy.keys().forEach(key -> copy.apply(key.removed()));
-        copy.flush();
+        copy.stopAwaiting();
     }
 }

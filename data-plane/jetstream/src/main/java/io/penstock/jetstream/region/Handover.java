@@ -9,10 +9,13 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Lets a mirror catch up before it is promoted. The origin stops taking publishes when its region reads the promotion's
@@ -20,13 +23,16 @@ import java.util.function.Consumer;
  */
 final class Handover {
     private static final long MAX_WAIT_NANOS = 2_000_000_000L;
+    /** Added to a silence, for differing clocks and for the time until the origin hears of the promotion. */
+    private static final long MARGIN_SECONDS = 5;
+
     private static final long POLL_NANOS = 20_000_000L;
 
     private final PendingCall pending;
     private final StreamConfig mirror;
     private final OtherRegions others;
     private final RegionCalls calls;
-    private final Consumer<SkippedSequences> done;
+    private final Consumer<UnaryOperator<StreamConfig>> done;
     private final long deadline;
 
     /** The last sequence of the origin; -1 until it has stopped. */
@@ -38,7 +44,7 @@ final class Handover {
             StreamConfig mirror,
             OtherRegions others,
             RegionCalls calls,
-            Consumer<SkippedSequences> done) {
+            Consumer<UnaryOperator<StreamConfig>> done) {
         this.pending = pending;
         this.mirror = mirror;
         this.others = others;
@@ -85,7 +91,7 @@ final class Handover {
     /** A failover mirror first copies the final positions of the origin's consumers. */
     private void finish() {
         if (!StreamRole.of(mirror).isStandby()) {
-            done.accept(SkippedSequences.NONE);
+            done.accept(SkippedSequences.NONE::setIn);
             return;
         }
         LetterCalls letters = new LetterCalls(pending.account().context());
@@ -98,7 +104,7 @@ final class Handover {
     /** Readers keep their positions under the origin's name, so a failover mirror must not use a sequence again. */
     private void chooseSkip() {
         if (!StreamRole.of(mirror).isStandby()) {
-            done.accept(SkippedSequences.NONE);
+            done.accept(SkippedSequences.NONE::setIn);
             return;
         }
         ask(pending.account().host().options().region(), mirror.name(), MAX_WAIT_NANOS, info -> {
@@ -108,8 +114,25 @@ final class Handover {
             long copied = lastSequence(info);
             long known = Math.max(originEnd, copied + info.at("/mirror/lag").asLong());
             boolean complete = originEnd >= 0 && copied >= originEnd;
-            done.accept(complete ? SkippedSequences.NONE : SkippedSequences.after(copied, known));
+            SkippedSequences skipped = complete
+                    ? SkippedSequences.NONE
+                    : SkippedSequences.after(copied, known, originEnd >= 0 ? 1 : unheardSeconds(info));
+            StreamConfig origin =
+                    pending.account().context().remote().current(mirror.mirror().name());
+            List<SkippedSequences> earlier = origin == null ? List.of() : SkippedSequences.all(origin);
+            String stateAt = complete ? null : info.at("/failover/copied_at").textValue();
+            done.accept(config -> skipped.setIn(config, earlier, stateAt));
         });
+    }
+
+    /** Without the time of the last copy, the silence counts from the last message, or from the mirror's creation. */
+    private static long unheardSeconds(ObjectNode info) {
+        String since = info.at("/failover/copied_at")
+                .asText(info.at(lastSequence(info) > 0 ? "/state/last_ts" : "/created")
+                        .asText());
+        return Duration.between(GoTime.parse(since), GoTime.parse(info.get("ts").asText()))
+                        .toSeconds()
+                + MARGIN_SECONDS;
     }
 
     private static long lastSequence(ObjectNode info) {

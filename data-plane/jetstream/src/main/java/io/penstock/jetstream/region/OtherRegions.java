@@ -54,7 +54,7 @@ final class OtherRegions {
     void start(Map<String, List<Change>> saved) {
         saved.forEach((region, entries) -> {
             if (!region.equals(control.options().region())) {
-                entries.forEach(follower(region).copy()::apply);
+                entries.forEach(follower(region).copy()::restore);
             }
         });
         rpc.listen(Announcer.HEAD, Announcer.Head.class, (head, _) -> {

@@ -8,7 +8,6 @@ import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.source.Failover;
-import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -18,6 +17,7 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Turns {@code STREAM.PROMOTE} into the update that it stands for. */
 final class PromoteRequest {
@@ -82,17 +82,16 @@ final class PromoteRequest {
         return config.build();
     }
 
-    /** The same promoting update, which has been checked, with the sequences to skip. */
-    static ApiCall skipping(ApiCall update, SkippedSequences skipped) {
+    /** The same promoting update, which has been checked, with what the hand-over has found. */
+    static ApiCall amended(ApiCall update, UnaryOperator<StreamConfig> amend) {
         StreamConfig asked;
         try {
             asked = JetStreamJson.read(update.body(), StreamConfig.class, false);
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }
-        return skipped.equals(SkippedSequences.of(asked))
-                ? update
-                : update.withBody(JetStreamJson.write(skipped.setIn(asked)));
+        StreamConfig next = amend.apply(asked);
+        return next.equals(asked) ? update : update.withBody(JetStreamJson.write(next));
     }
 
     /** What the origin's publishers rely on. Limits, storage and placement stay the mirror's. */

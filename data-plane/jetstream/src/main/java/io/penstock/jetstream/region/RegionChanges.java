@@ -14,7 +14,6 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
-import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -27,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -212,8 +212,8 @@ final class RegionChanges {
         if (config == null || (!failsOver && new HashSet<>(before.subjects()).containsAll(config.subjects()))) {
             proceed.run();
         } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {
-            Consumer<SkippedSequences> promote =
-                    skipped -> pending.answerHere(PromoteRequest.skipping(update, skipped));
+            Consumer<UnaryOperator<StreamConfig>> promote =
+                    amend -> pending.answerHere(PromoteRequest.amended(update, amend));
             claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, promote).begin());
         } else {
             claim(pending, config, () -> false, proceed);

@@ -6,6 +6,7 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.jetstream.StreamSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ final class RegionCopy {
 
     /** Accounts whose streams in this node's region may be affected by the changes since the last {@link #flush}. */
     private final Set<String> affected = new TreeSet<>();
+
+    /** Accounts with streams that wait for the first news of this region. */
+    private final Set<String> awaiting = new HashSet<>();
 
     private boolean unsaved;
 
@@ -54,6 +58,25 @@ final class RegionCopy {
         if (affects(change.account(), old) || affects(change.account(), change.config())) {
             affected.add(change.account());
         }
+    }
+
+    /** Takes an entry from before this node's start. A mirror among them may have been promoted since. */
+    void restore(Change change) {
+        apply(change);
+        StreamSource origin = change.config() == null ? null : change.config().mirror();
+        if (origin != null && origin.external() == null) {
+            hosts.accounts().get(change.account()).remoteToChange().await(region, origin.name());
+            awaiting.add(change.account());
+        }
+    }
+
+    /** Lets the origins of the restored mirrors serve, unless they are superseded. */
+    void stopAwaiting() {
+        awaiting.forEach(
+                account -> hosts.accounts().get(account).remoteToChange().stopAwaiting(region));
+        affected.addAll(awaiting);
+        awaiting.clear();
+        flush();
     }
 
     private boolean affects(String account, StreamConfig remote) {

@@ -58,6 +58,9 @@ final class StreamSubscriptions {
      * MSG.NEXT}, so with a wildcard there a stream that shares its name gets no requests from other regions.
      */
     static List<String> directGets(AccountContext account, StreamConfig config, Standing standing) {
+        if (standing.inDoubt()) {
+            return List.of();
+        }
         String prefix = "$JS.API.DIRECT." + (standing.sharesName() ? "*." : "GET.");
         return readTokens(account, config)
                 .flatMap(token -> Stream.of(prefix + token, prefix + token + ".>"))

@@ -43,7 +43,7 @@ public final class RegionChecks {
             if (!MqttStreams.isMqtt(config.name()) && remote.config(config.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
-            if (account.context().role(config).yields()) {
+            if (account.context().isReplaced(config)) {
                 // A restored origin is superseded from the start, and leaves its subjects to its successor.
                 List<String> kept = remote.standing(config).subjects();
                 StreamAdmission.checkOverlap(

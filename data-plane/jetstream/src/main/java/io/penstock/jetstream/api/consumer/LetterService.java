@@ -53,6 +53,9 @@ public final class LetterService {
                     "stream " + name + " is offline: " + stream.machine().failure()));
         } else {
             switch (LetterRequest.read(new ByteReader(call.body()))) {
+                case LetterRequest.Store _
+                when stream.account().role(stream.machine().config()).yields() ->
+                    reply.accept(LetterReply.refused("stream " + name + " is failing over to another region"));
                 case LetterRequest.Store store -> store(stream, store, reply);
                 case LetterRequest.Read read -> {
                     if (isMeant(stream, read.selection(), reply)) {

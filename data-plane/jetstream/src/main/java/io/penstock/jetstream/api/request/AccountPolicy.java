@@ -61,10 +61,10 @@ public final class AccountPolicy {
                 && account.context().spansRegions()
                 && (assignments == null || assignments.supports(ClusterFeature.FAILOVER))
                 && names.stream().allMatch(StreamConfigRules::isName)
-                && (account.context().role(given).yields() || names.stream().noneMatch(name -> isUsed(account, name)));
+                && (account.context().isReplaced(given) || names.stream().noneMatch(name -> isUsed(account, name)));
         return keepsNames
-                ? SkippedSequences.of(given)
-                        .setIn(Promotion.of(given).withNames(names).setIn(config))
+                ? SkippedSequences.copy(
+                        given, Promotion.of(given).withNames(names).setIn(config))
                 : config;
     }
 
@@ -78,7 +78,7 @@ public final class AccountPolicy {
     /** Refuses a new stream under a former name, unless it is the mirror for a failback. */
     public static void checkFormerName(HostedAccount account, StreamConfig config) {
         boolean taken = account.context().remote().formerNames().holder(config.name()) != null
-                || account.context().role(config).yields();
+                || account.context().isReplaced(config);
         if (taken && !StreamRole.of(config).isStandby()) {
             throw JsError.STREAM_NAME_EXIST.raise();
         }
@@ -124,7 +124,7 @@ public final class AccountPolicy {
         if (!promotes) {
             return existing == null
                     ? SkippedSequences.NONE.setIn(new Promotion(asked.name(), 0).setIn(asked))
-                    : SkippedSequences.of(existing).setIn(Promotion.of(existing).setIn(asked));
+                    : SkippedSequences.copy(existing, Promotion.of(existing).setIn(asked));
         }
         String name = existing.mirror().name();
         StreamConfig origin = account.context().remote().current(name);

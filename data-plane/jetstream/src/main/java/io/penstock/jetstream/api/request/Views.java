@@ -13,6 +13,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AccountLimits;
@@ -145,11 +146,29 @@ public final class Views {
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
         StreamStateInfo state = state(
-                        machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
+                        withoutSkipped(machine), machine.consumerTable().listed(), subjects, deleted)
                 .withLost(machine.lost().shown());
         return machine.archivedBytes() > 0 || ArchivePolicy.of(machine.config()).enabled()
                 ? state.withArchive(machine.store().localBytes(), machine.archivedBytes())
                 : state;
+    }
+
+    /** A sequence that a promotion skipped never had a message, so it does not count as deleted. */
+    private static StreamState withoutSkipped(StreamMachine machine) {
+        StreamState s = machine.store().state();
+        long deleted = s.deleted();
+        for (SkippedSequences range : SkippedSequences.all(machine.config())) {
+            deleted -= range.countBetween(s.firstSequence(), s.lastSequence());
+        }
+        return new StreamState(
+                s.messages(),
+                s.bytes(),
+                s.firstSequence(),
+                s.firstTimestampNanos(),
+                s.lastSequence(),
+                s.lastTimestampNanos(),
+                s.subjects(),
+                Math.max(0, deleted));
     }
 
     public static StreamStateInfo state(StreamState s, int consumers, Map<String, Long> subjects, List<Long> deleted) {

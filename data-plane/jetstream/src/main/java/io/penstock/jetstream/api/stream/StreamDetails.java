@@ -12,6 +12,7 @@ import io.penstock.jetstream.api.stream.SlicedRequest.Next;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -119,7 +120,14 @@ final class StreamDetails implements SlicedRequest.Work {
         long from = deletedFrom;
         deletedFrom = deletedTo + 1;
         deletedInStep = 0;
+        List<SkippedSequences> skipped = SkippedSequences.all(stream.config());
         store.deleted(from, deletedTo, sequence -> {
+            for (SkippedSequences range : skipped) {
+                if (range.countBetween(sequence, sequence) > 0) {
+                    deletedFrom = range.last() + 1;
+                    return false;
+                }
+            }
             deleted.append(deleted.isEmpty() ? '[' : ',').append(sequence);
             if (++deletedInStep < DELETED_PER_STEP) {
                 return true;

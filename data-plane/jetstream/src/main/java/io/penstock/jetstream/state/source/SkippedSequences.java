@@ -2,9 +2,12 @@ package io.penstock.jetstream.state.source;
 
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The sequences that a promoted failover mirror leaves unused, because its origin may have given them to other messages.
@@ -16,21 +19,73 @@ public record SkippedSequences(long first, long last) {
     /** Only the server sets it. */
     private static final String KEY = "penstock.skipped_sequences";
 
-    /** How many messages the origin may have taken after the mirror last heard of it. */
-    private static final long UNHEARD_MESSAGES = 1_000_000;
+    /** The ranges that earlier promotions of the same line skipped, with spaces between them. Only the server sets it. */
+    private static final String EARLIER_KEY = "penstock.skipped_earlier";
+    /** When the origin last had the state that the stream went on from. Only the server sets it. */
+    private static final String STATE_AT_KEY = "penstock.promoted_state_at";
 
+    private static final int MAX_EARLIER_RANGES = 8;
+    private static final long UNHEARD_MESSAGES_PER_SECOND = 1_000_000;
+    /** Even 9,000 such gaps stay below {@link #MAX_JAVASCRIPT_INTEGER}. */
+    private static final long MAX_UNHEARD_SECONDS = 1_000_000;
+
+    private static final long MAX_JAVASCRIPT_INTEGER = (1L << 53) - 1;
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
 
-    /** @param known the highest sequence that the origin is known to have used */
+    /** @param known the origin's last sequence of a moment ago */
     public static SkippedSequences after(long copied, long known) {
-        return new SkippedSequences(copied + 1, known + UNHEARD_MESSAGES);
+        return after(copied, known, 1);
     }
 
+    /**
+     * The gap grows with the silence. A huge fixed one would harm mirrors on nats-server, which in a cluster write a log
+     * entry for each skipped sequence.
+     *
+     * @param known the highest sequence that the origin is known to have used
+     * @param unheardSeconds how long the origin may have taken messages since
+     */
+    public static SkippedSequences after(long copied, long known, long unheardSeconds) {
+        long gap = Math.clamp(unheardSeconds, 1, MAX_UNHEARD_SECONDS) * UNHEARD_MESSAGES_PER_SECOND;
+        long room = MAX_JAVASCRIPT_INTEGER - known;
+        return new SkippedSequences(copied + 1, known + (room > 1 ? Math.min(gap, room / 2) : gap));
+    }
+
+    /** What the stream's own promotion skipped. */
     public static SkippedSequences of(StreamConfig config) {
-        Matcher parts = FORM.matcher(config.metadata().getOrDefault(KEY, ""));
+        return parse(config.metadata().getOrDefault(KEY, ""));
+    }
+
+    /** What all promotions of the stream's line skipped, in order. */
+    public static List<SkippedSequences> all(StreamConfig config) {
+        if (!StreamRole.of(config).isPromoted()) {
+            return List.of();
+        }
+        Stream<String> earlier =
+                Stream.of(config.metadata().getOrDefault(EARLIER_KEY, "").split(" "));
+        return Stream.concat(earlier.map(SkippedSequences::parse), Stream.of(of(config)))
+                .filter(range -> !range.isEmpty())
+                .toList();
+    }
+
+    private static SkippedSequences parse(String text) {
+        Matcher parts = FORM.matcher(text);
         return parts.matches()
                 ? new SkippedSequences(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)))
                 : NONE;
+    }
+
+    /** {@code to} with all that {@code from} says about skipped sequences. */
+    public static StreamConfig copy(StreamConfig from, StreamConfig to) {
+        Map<String, String> metadata = new HashMap<>(to.metadata());
+        for (String key : List.of(KEY, EARLIER_KEY, STATE_AT_KEY)) {
+            metadata.compute(key, (_, _) -> from.metadata().get(key));
+        }
+        return to.toBuilder().metadata(metadata).build();
+    }
+
+    /** How many of them lie between two sequences, both included. */
+    public long countBetween(long from, long to) {
+        return isEmpty() ? 0 : Math.max(0, Math.min(to, last) - Math.max(from, first) + 1);
     }
 
     public boolean isEmpty() {
@@ -38,8 +93,23 @@ public record SkippedSequences(long first, long last) {
     }
 
     public StreamConfig setIn(StreamConfig config) {
+        return setIn(config, List.of(), null);
+    }
+
+    /**
+     * @param ofOrigin the ranges that the origin had skipped
+     * @param stateAt when the origin had the promoted state; null if that is its final state, or not known
+     */
+    public StreamConfig setIn(StreamConfig config, List<SkippedSequences> ofOrigin, String stateAt) {
+        String earlier = ofOrigin.stream()
+                .skip(Math.max(0, ofOrigin.size() - MAX_EARLIER_RANGES))
+                .filter(range -> isEmpty() || range.last < first)
+                .map(range -> range.first + "-" + range.last)
+                .collect(Collectors.joining(" "));
         Map<String, String> metadata = new HashMap<>(config.metadata());
         metadata.compute(KEY, (_, _) -> isEmpty() ? null : first + "-" + last);
+        metadata.compute(EARLIER_KEY, (_, _) -> earlier.isEmpty() ? null : earlier);
+        metadata.compute(STATE_AT_KEY, (_, _) -> stateAt);
         return config.toBuilder().metadata(metadata).build();
     }
 }

@@ -15,7 +15,10 @@ public enum StreamRole {
     STANDBY,
     /** A former standby, which answers to its origin's names too. */
     PROMOTED,
-    /** Its standby is about to be promoted. It takes no publishes and delivers nothing, but acks still count. */
+    /**
+     * Its standby is about to be promoted, or may have been while this node was down. It takes no publishes and delivers
+     * nothing, but acks still count.
+     */
     HANDING_OVER,
     /** Its standby has replaced it. It keeps its messages, and its consumers stand still. */
     SUPERSEDED;
