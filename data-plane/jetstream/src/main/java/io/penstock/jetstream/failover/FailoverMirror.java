@@ -94,6 +94,11 @@ public final class FailoverMirror implements StreamFeature {
         }
     }
 
+    public StandbyStatus status() {
+        long last = machine.store().state().lastSequence();
+        return new StandbyStatus(false, 0, last, last, 0, 0, false, error == null ? "" : error, null);
+    }
+
     private void tick() {
         timer = stream.group().loop().schedule(PERIOD_NANOS, this::tick);
         if (round == null && stream.group().sure() && stream.group().supports(ClusterFeature.FAILOVER)) {

@@ -32,6 +32,8 @@ public final class FailoverService {
     private static final int CONSUMERS = 'C';
     private static final int REMOVED = 'R';
     private static final int COPY_NOW = 'N';
+    private static final int STATUS = 'T';
+    private static final int FINAL_CUT = 'F';
 
     private FailoverService() {}
 
@@ -42,6 +44,16 @@ public final class FailoverService {
     /** Asks a mirror for a round. The answer follows its end. */
     public static LetterRequest copyNow() {
         return request(begin(COPY_NOW, 0));
+    }
+
+    /** Asks a standby for its {@link StandbyStatus}. */
+    public static LetterRequest status() {
+        return request(begin(STATUS, 0));
+    }
+
+    /** Asks a standby for a cut that begins after this request. Its {@link StandbyStatus} has an error if that failed. */
+    public static LetterRequest finalCut() {
+        return request(begin(FINAL_CUT, 0));
     }
 
     /** Asks for an {@link OriginState}. */
@@ -85,6 +97,10 @@ public final class FailoverService {
             reply.accept(LetterReply.refused(notUpgraded().error().description()));
         } else if (kind == COPY_NOW && mirror != null) {
             mirror.copyNow(() -> reply.accept(LetterReply.ok(Headers.NONE)));
+        } else if (kind == STATUS && mirror != null) {
+            reply.accept(LetterReply.ok(mirror.status().encode()));
+        } else if (kind == FINAL_CUT && mirror != null) {
+            mirror.copyNow(() -> reply.accept(LetterReply.ok(mirror.status().encode())));
         } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
             // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
             reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));

@@ -45,6 +45,10 @@ public final class LetterCalls {
 
     /** Replaces the call that is under way. {@code done} runs in a later turn. */
     public void ask(String stream, LetterRequest request, Consumer<LetterReply> done) {
+        ask(stream, request, TIMEOUT_NANOS, done);
+    }
+
+    public void ask(String stream, LetterRequest request, long timeoutNanos, Consumer<LetterReply> done) {
         end();
         if (subscription == null && account.client() != null) {
             inbox = INBOX + Advisories.id(account.loopContext().random()) + Long.toString(loop.now(), 36) + ".";
@@ -61,7 +65,7 @@ public final class LetterCalls {
         LetterReply silence =
                 new LetterReply(LetterReply.Status.UNANSWERED, "stream " + stream + " does not answer", Headers.NONE);
         call = new Call(
-                reply, body.length(), loop.schedule(heard ? TIMEOUT_NANOS : 0, () -> end().accept(silence)), done);
+                reply, body.length(), loop.schedule(heard ? timeoutNanos : 0, () -> end().accept(silence)), done);
         account.shared().memory().charge(call.bytes);
     }
 
