@@ -1,6 +1,7 @@
 package io.penstock.consensus;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Runs the groups of a node. Safe for use from any thread. */
@@ -31,6 +32,15 @@ public interface RaftEngine extends AutoCloseable {
 
     /** Refuses the requests of peers that this predicate does not accept. It is called on any thread. */
     default void admit(Predicate<String> peers) {}
+
+    /**
+     * Keeps sick nodes from leading. One thread calls it about ten times a second, and it waits for no disk, loop or lock.
+     *
+     * @return the groups whose requests this node must leave to others, because it hangs
+     */
+    default Set<String> heed(Fitness fitness) {
+        return Set.of();
+    }
 
     /** Closes all groups. */
     @Override

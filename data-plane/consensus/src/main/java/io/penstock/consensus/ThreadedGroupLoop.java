@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -35,6 +36,7 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
 
+    private final AtomicLong turn = new AtomicLong();
     private final LongSupplier clock;
     private final LongConsumer turns;
     private final Thread thread;
@@ -103,6 +105,15 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
             });
         }
         return timer;
+    }
+
+    /** A number that tells the running task from the ones before it; 0 between tasks. Any thread. */
+    public long turn() {
+        return turn.getOpaque();
+    }
+
+    public Thread thread() {
+        return thread;
     }
 
     /** The number of timers that wait; loop only. */
@@ -223,11 +234,13 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
 
     /** Returns the time at which the task ended. */
     private long runTurn(Runnable task, long begun) {
+        turn.setOpaque(begun);
         try {
             task.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
             LOG.error("task failed on loop {}", thread.getName(), e);
         }
+        turn.setOpaque(0);
         long ended = System.nanoTime();
         busyNanos += ended - begun;
         turns.accept(ended - begun);

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.penstock.consensus.Fitness;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
@@ -30,8 +31,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -160,6 +163,17 @@ public final class RaftNode implements RaftEngine {
     @Override
     public void admit(Predicate<String> peers) {
         admitted = peers;
+    }
+
+    @Override
+    public Set<String> heed(Fitness fitness) {
+        Set<String> left = new HashSet<>();
+        open.forEach((name, log) -> {
+            if (log.endpoint().heed(fitness, System.nanoTime())) {
+                left.add(name);
+            }
+        });
+        return left;
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param ranked the preferred leaders, best first
  * @param reachable the other members that it has a link to
  * @param running whether its Raft engine runs
- * @param mayStand false while it may have forgotten votes or entries
+ * @param mayStand false while it may have forgotten votes or entries, or is sick
  */
 public record ElectionView(
         String leader,

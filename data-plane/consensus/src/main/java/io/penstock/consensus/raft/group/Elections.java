@@ -77,7 +77,7 @@ final class Elections {
                 ranked,
                 reachable,
                 engine.get() != null,
-                state.remembersAll());
+                state.willStand());
     }
 
     void heardLeader(long committed) {

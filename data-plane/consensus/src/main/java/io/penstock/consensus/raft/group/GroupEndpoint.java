@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.Message;
+import io.penstock.consensus.Fitness;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.AppliedEntries;
@@ -28,12 +29,14 @@ public final class GroupEndpoint {
     private final SnapshotTransfer copies;
     private final ApplyQueue applyQueue;
     private final LeaderCheck leaderCheck;
+    private final Resignation resignation;
     private volatile boolean shut;
 
     /** Gets the term of each vote request, on the loop. */
     private final LongConsumer challenged;
 
     GroupEndpoint(
+            NodeContext node,
             ReplicaState state,
             EngineHandle handle,
             Lease lease,
@@ -51,6 +54,7 @@ public final class GroupEndpoint {
         this.copies = copies;
         this.applyQueue = applyQueue;
         this.leaderCheck = leaderCheck;
+        this.resignation = new Resignation(node, state, handle, lease);
         this.challenged = challenged;
     }
 
@@ -68,6 +72,11 @@ public final class GroupEndpoint {
     public void linkDown(String peer) {
         lease.lost(peer, System.nanoTime());
         leaderCheck.linkDown(peer);
+    }
+
+    /** Returns whether this replica hangs and leaves requests to others; one thread at a time. Does not wait. */
+    public boolean heed(Fitness fitness, long now) {
+        return resignation.review(fitness, elections.ranked(), now);
     }
 
     public void processGone(String peer) {
@@ -116,6 +125,10 @@ public final class GroupEndpoint {
     void append(NodeImpl engine, AppendEntriesRequest append, Replies replies) {
         lease.sawTerm(append.getTerm());
         elections.heardLeader(append.getCommittedIndex());
+        resignation.heardLeader();
+        if (refusedForDisk(append.getTerm(), replies)) {
+            return;
+        }
         if (append.getEntriesCount() > 0 && applyQueue.full()) {
             // The leader sends them again after a heartbeat interval.
             replies.sendError(RaftError.EBUSY, "group " + state.group() + " is behind in applying entries");
@@ -127,6 +140,9 @@ public final class GroupEndpoint {
     }
 
     void vote(NodeImpl engine, RequestVoteRequest vote, Replies replies) {
+        if (refusedForDisk(vote.getTerm(), replies)) {
+            return;
+        }
         if (!vote.getPreVote()) {
             applyQueue.event(() -> challenged.accept(vote.getTerm()));
         }
@@ -142,6 +158,14 @@ public final class GroupEndpoint {
         } else {
             replies.sendResponse(refusal(now.getTerm()));
         }
+    }
+
+    private boolean refusedForDisk(long term, Replies replies) {
+        boolean refused = resignation.refuses(term);
+        if (refused) {
+            replies.sendError(RaftError.EBUSY, "the disk of this node hangs");
+        }
+        return refused;
     }
 
     private static Message refusal(long term) {

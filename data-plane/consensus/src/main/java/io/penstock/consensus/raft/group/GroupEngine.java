@@ -73,7 +73,7 @@ final class GroupEngine {
                 replication::acknowledged,
                 this::offers,
                 state::learns,
-                state::remembersAll);
+                state::willStand);
         EngineSetup.configure(fresh, node);
         fresh.setFsm(machine);
         fresh.setInitialConf(new Configuration(state.initialVoters()));

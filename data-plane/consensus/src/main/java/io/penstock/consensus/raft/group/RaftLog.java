@@ -89,7 +89,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         this.divergence = new Divergence(this, state, runner, delivery);
         LeaderCheck check = new LeaderCheck(node, state, handle, () -> Reads.onLoop(this, loop), divergence::found);
         this.endpoint = new GroupEndpoint(
-                state, handle, lease, elections, replication, copies, delivery, check, this::challenged);
+                node, state, handle, lease, elections, replication, copies, delivery, check, this::challenged);
         this.changes = new MemberChanges(node, state, handle, this::role, delivery, loop);
         this.checkpoints = new CheckpointRounds(node, this, state, handle, delivery);
     }

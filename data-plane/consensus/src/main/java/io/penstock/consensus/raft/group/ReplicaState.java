@@ -21,6 +21,7 @@ import io.penstock.storage.journal.JournalReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,8 @@ final class ReplicaState {
     private final MarkStorage marks;
     private final MemberLog members;
     private volatile GroupTable.Row row;
+    private volatile Set<String> avoided = Set.of();
+    private volatile boolean abstains;
 
     ReplicaState(
             NodeContext node, String group, EngineHandle engine, MarkStorage.Copies copies, Runnable membersChanged) {
@@ -142,7 +145,22 @@ final class ReplicaState {
 
     /** Whether this replica may stand for election, which is a vote for itself. */
     boolean mayStand() {
-        return counts() && remembersAll();
+        return counts() && willStand();
+    }
+
+    /** False while this replica may have forgotten something, or is sick and leaves elections to the others. */
+    boolean willStand() {
+        return remembersAll() && !abstains;
+    }
+
+    /** Sets the nodes that should not lead, and whether this replica therefore does not stand. */
+    void avoid(Set<String> nodes, boolean abstain) {
+        avoided = nodes;
+        abstains = abstain;
+    }
+
+    boolean isAvoided(String replica) {
+        return avoided.contains(replica);
     }
 
     /**

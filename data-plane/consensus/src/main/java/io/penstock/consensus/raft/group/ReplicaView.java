@@ -31,10 +31,11 @@ final class ReplicaView {
         return replicas;
     }
 
-    /** The first in rank of the other voters that are up to date; empty when there is none. */
+    /** The first in rank of the other voters that are up to date and well; empty when there is none. */
     String successor(List<String> order) {
         List<Replica> candidates = replicas().stream()
                 .filter(replica -> replica.voter() && replica.current() && !replica.offline() && !replica.leader())
+                .filter(replica -> !state.isAvoided(replica.node()))
                 .toList();
         return order.stream()
                 .filter(rankedNode ->

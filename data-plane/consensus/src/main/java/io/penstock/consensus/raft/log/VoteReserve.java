@@ -34,7 +34,7 @@ public final class VoteReserve implements AutoCloseable {
     /** Guarded by this, as all below. */
     private long writes;
 
-    private long term;
+    private volatile long term;
     private String votedFor = "";
 
     /** @throws StorageException when the file cannot be read or made */
@@ -96,7 +96,7 @@ public final class VoteReserve implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    public synchronized long term() {
+    public long term() {
         return term;
     }
 

@@ -1,0 +1,109 @@
+package io.penstock.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A group on the Raft engine whose leader is sick. */
+class SickLeaderTest {
+    private static final long REVIEW_MILLIS = 50;
+
+    private final AtomicReference<String> cutOff = new AtomicReference<>("");
+    private final RaftRig rig =
+            new RaftRig(links -> new LossyLinks(links, (_, to, _) -> to.equals(cutOff.get())), 1_200, 300);
+    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
+    private final CompletableFuture<Void> healed = new CompletableFuture<>();
+    private RaftRig.Node sick;
+    private List<String> others;
+
+    @BeforeEach
+    void elect() {
+        rig.commit(1);
+        rig.untilAllHave(1);
+        sick = rig.node(rig.leaderWithLease());
+        others = rig.nodes().stream().filter(name -> !name.equals(sick.name)).toList();
+    }
+
+    @AfterEach
+    void stop() {
+        healed.complete(null);
+        watch.close();
+        rig.close();
+    }
+
+    private Fitness hang(boolean cannotWrite, List<String> responsive) {
+        return new Fitness("it hangs", cannotWrite, Set.copyOf(responsive), Set.of(sick.name));
+    }
+
+    private void keepTelling(Supplier<Fitness> fitness) {
+        sick.engine.heed(fitness.get());
+        var _ = watch.scheduleWithFixedDelay(
+                () -> sick.engine.heed(fitness.get()), REVIEW_MILLIS, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void assertAnotherTakesOver(Fitness hang) {
+        keepTelling(() -> healed.isDone() ? Fitness.ALL_WELL : hang);
+        assertThat(sick.group.holdsLease()).isFalse();
+        rig.until("another leader", () -> others.contains(String.valueOf(rig.leaderNow())));
+        rig.commit(2);
+        healed.complete(null);
+        rig.untilAllHave(2);
+        assertThat(rig.numbers(sick.name)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aLeaderGivesUpWithoutItsDisk() {
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        Thread.ofPlatform().start(() -> {
+            synchronized (sick.disk) {
+                hanging.complete(null);
+                healed.join();
+            }
+        });
+        hanging.join();
+        assertAnotherTakesOver(hang(true, others));
+    }
+
+    @Test
+    void aLeaderWithAHungLoopVotesForTheOnlyOtherNode() {
+        rig.kill(others.getLast());
+        sick.loop.execute(healed::join);
+        assertAnotherTakesOver(hang(false, others.subList(0, 1)));
+    }
+
+    @Test
+    void aLeaderStaysWhileTheOthersCouldElectNobody() {
+        assertThat(sick.engine.heed(hang(false, List.of()))).isEmpty();
+        assertThat(sick.engine.heed(hang(true, others.subList(0, 1)))).isEmpty();
+        assertThat(sick.engine.heed(hang(true, others))).containsExactly("g");
+    }
+
+    @Test
+    void aSickReplicaRefusesToLeadUntilNoOtherCan() {
+        RaftRig.Node leader = sick;
+        sick = rig.node(others.getFirst());
+        keepTelling(() -> new Fitness("", false, Set.of(), Set.of(sick.name)));
+        CompletableFuture<Void> transfer = CompletableFuture.completedFuture(sick.name)
+                .thenComposeAsync(leader.group::transferLeadership, leader.loop);
+        rig.until("the end of the transfer", transfer::isDone);
+        assertThat(transfer).isCompletedExceptionally();
+
+        cutOff.set(others.getLast());
+        rig.commit(2);
+        rig.kill(leader.name);
+        cutOff.set("");
+
+        assertThat(rig.leader()).isEqualTo(sick.name);
+        rig.untilAllHave(2);
+    }
+}
