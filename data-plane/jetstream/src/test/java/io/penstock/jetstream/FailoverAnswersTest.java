@@ -11,6 +11,7 @@ import io.penstock.jetstream.state.source.SkippedSequences;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What clients are told after an unplanned promotion. */
@@ -104,5 +105,22 @@ class FailoverAnswersTest extends TestingFailover {
         assertThat(description(north.api("west", "STREAM.DELETE.KV_b", ""))).isEmpty();
         north.ok("STREAM.DELETE.M", "");
         assertThat(description(north.api("STREAM.INFO.KV_b", ""))).isEqualTo("stream not found");
+    }
+
+    @Test
+    void morePromotionsAtOnceThanMayBeInFlightAllSucceed() {
+        for (int i = 0; i < 70; i++) {
+            west.stream("S" + i, "");
+            east.stream("M" + i, mirrorOf("S" + i));
+        }
+        settle();
+        List<List<Message>> answers = IntStream.range(0, 70)
+                .mapToObj(i -> east.send("$JS.API.STREAM.PROMOTE.M" + i, ""))
+                .toList();
+        settle();
+        assertThat(answers)
+                .map(replies -> replies.getFirst().payload())
+                .allSatisfy(
+                        answer -> assertThat(answer).contains("former_names").doesNotContain("skipped"));
     }
 }

@@ -65,7 +65,9 @@ public enum ClusterFeature {
     /** Streams note the number of replicas that they were declared with. */
     DECLARED_REPLICAS(11),
     /** The acks of held messages that name their consumer's generation. */
-    HOLD_ACKS(11);
+    HOLD_ACKS(11),
+    /** An origin records to which standby it hands over, and that standby's region completes the promotion. */
+    HANDOVER(12);
 
     private final int version;
 

@@ -6,6 +6,7 @@ import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.config.StateLimits;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
@@ -146,6 +147,11 @@ public final class AccountContext {
     /** Whether a standby is known to have taken this stream's name, or to be taking it. */
     public boolean isReplaced(StreamConfig stream) {
         return Standing.takesName(remote().standing(stream).successor(), stream);
+    }
+
+    /** Whether the stream has decided to hand over, and its standby is not promoted yet. A change now would miss the last cut. */
+    public boolean awaitsSuccessor(StreamConfig stream) {
+        return stream.metadata().containsKey(Successor.KEY) && role(stream) == StreamRole.HANDING_OVER;
     }
 
     public boolean isManaged() {

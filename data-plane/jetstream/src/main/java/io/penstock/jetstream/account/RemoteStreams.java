@@ -1,6 +1,7 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -208,6 +209,10 @@ public final class RemoteStreams {
                 .max(Comparator.comparingInt(
                         other -> Promotion.of(other.config()).count()))
                 .orElse(null);
+        Successor decided = Successor.of(local);
+        if (decided != null && !formerNames.isTaken(local)) {
+            successor = new RemoteStream(decided.region(), decided.expected(local));
+        }
         List<String> kept = successor == null ? local.subjects() : notTaken(local, successor.config());
         Set<Standing.Conflict> conflicts = new LinkedHashSet<>();
         regions.forEach((region, streams) -> {

@@ -30,6 +30,7 @@ import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiHandler;
+import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.header.Headers;
@@ -92,6 +93,7 @@ public final class JsApi implements ApiHandler {
                 }
                 return;
             }
+            checkHandover(call, tokens);
             if (host.isControl()
                     && !isMessages(tokens)
                     && host.hosts().catalog().handle(call, tokens)) {
@@ -112,6 +114,21 @@ public final class JsApi implements ApiHandler {
             Responder.error(call, type, JsError.INVALID_JSON.of(e.getMessage()));
         } catch (RuntimeException e) {
             Responder.failed(call, type, e);
+        }
+    }
+
+    /** Refuses a client's change that would be confirmed here and miss the last cut. */
+    private static void checkHandover(ApiCall call, String[] tokens) {
+        if (!call.account().context().spansRegions()
+                || isMessages(tokens)
+                || call.trusted()
+                || ApiSubjects.onlyReads(call.subject())) {
+            return;
+        }
+        String name = ApiSubjects.leaderOf(call.subject());
+        StreamLeader stream = name == null ? null : call.account().stream(name);
+        if (stream != null && stream.account().awaitsSuccessor(stream.machine().config())) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
         }
     }
 

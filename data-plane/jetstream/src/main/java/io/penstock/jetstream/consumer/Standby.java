@@ -41,7 +41,7 @@ final class Standby {
         return consumer.id() < replacedBelowId || ConsumerCopy.waits(machine.config(), consumer);
     }
 
-    /** While a promotion is under way, workers get no more messages but their acks still count. */
+    /** While a promotion is under way, workers get no more messages. */
     boolean handingOver() {
         return role == StreamRole.HANDING_OVER;
     }

@@ -5,6 +5,8 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.stream.RequestHandler;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -39,6 +41,11 @@ final class RequestIntake implements RequestHandler {
                 Messages.payload(message),
                 message.origin(),
                 subscriber.loop().steady()));
+        if (LetterCalls.streamAskedBy(subject, call.reply()) != null && LetterRequest.isForFailover(call.body())) {
+            // The account's queue may be paused by promotions that wait for this request.
+            call.continueOn(target.host(), moved -> moved.account().requests().answer(moved));
+            return;
+        }
         if (!call.formerName().isEmpty()) {
             call = call.on(targetOf(call.subject()));
         }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
@@ -17,9 +18,12 @@ import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -53,6 +57,7 @@ final class Announcer implements OwnStreams.Watcher {
         /** May be called more than once. */
         void release() {
             expiry.cancel();
+            open.remove(this);
             proposed.computeIfPresent(stream, (_, claims) -> claims.remove(this) && claims.isEmpty() ? null : claims);
             put(change.key().removed());
         }
@@ -68,6 +73,10 @@ final class Announcer implements OwnStreams.Watcher {
     private final RegionRpc rpc;
     private final ChangeLog log;
     private final Map<Change.Key, List<Claim>> proposed = new HashMap<>();
+    private final Set<Claim> open = new HashSet<>();
+    /** The streams that have a {@link Successor}. */
+    private final Set<Change.Key> handedOver = new LinkedHashSet<>();
+
     private long claimed;
     private boolean headDue;
     private boolean measuring;
@@ -116,6 +125,11 @@ final class Announcer implements OwnStreams.Watcher {
         }
         Change change = new Change(Change.Kind.STREAM, account, stream, config, null);
         put(change);
+        if (config != null && Successor.of(config) != null) {
+            handedOver.add(change.key());
+        } else {
+            handedOver.remove(change.key());
+        }
         if (config != null) {
             List.copyOf(proposed.getOrDefault(change.key(), List.of())).forEach(Claim::release);
         }
@@ -144,7 +158,17 @@ final class Announcer implements OwnStreams.Watcher {
     Claim claim(String account, StreamConfig config) {
         Claim claim = new Claim(account, config);
         put(claim.change);
+        open.add(claim);
         return claim;
+    }
+
+    boolean isClaimed(String account, String stream) {
+        Change.Key key = new Change.Key(Change.Kind.STREAM, account, stream);
+        return open.stream().anyMatch(claim -> claim.stream.equals(key));
+    }
+
+    List<Change.Key> handedOver() {
+        return List.copyOf(handedOver);
     }
 
     private void put(Change change) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -55,6 +56,7 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
                         MetadataFlag.SUSPENDED.isSet(config) ? Map.of(MetadataFlag.SUSPENDED.key(), "true") : Map.of())
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
                 .build();
+        bare = Successor.set(bare, Successor.of(config));
         return new Change(
                 kind,
                 account,

@@ -1,128 +1,330 @@
 package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.failover.FailoverService;
+import io.penstock.jetstream.failover.StandbyStatus;
+import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
-import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
- * Lets a mirror catch up before it is promoted. The origin stops taking publishes when its region reads the promotion's
- * claim. From then on its last sequence is final. Owned by the control loop.
+ * Takes a promotion from its claim to the update that promotes. Owned by the control loop.
+ *
+ * <p>The origin stops taking publishes when its region reads the claim, and goes on when the claim ends. Once a standby has
+ * caught up, the origin records its decision, which {@link Decisions} follows through after any crash. The last cut is taken
+ * after that decision, so it has all that the origin ever confirmed.
  */
 final class Handover {
     private static final long MAX_WAIT_NANOS = 2_000_000_000L;
+    /** No client waits for a resumed promotion, so it can use most of its claim's time. */
+    private static final long MAX_RESUMED_NANOS = 8_000_000_000L;
+
+    private static final long POLL_NANOS = 20_000_000L;
     /** Added to a silence, for differing clocks and for the time until the origin hears of the promotion. */
     private static final long MARGIN_SECONDS = 5;
 
-    private static final long POLL_NANOS = 20_000_000L;
+    private static final String UNREACHABLE = "the origin can not be reached";
+    private static final String NOT_UPGRADED = "all servers of both regions must be upgraded first";
+
+    enum Mode {
+        /** Promotes with what the mirror has, if it cannot get everything. */
+        ANYWAY,
+        /** Fails instead. */
+        PLANNED,
+        /** As {@link #PLANNED}, but only for a decision that the origin has made already. */
+        RESUMED
+    }
 
     private final PendingCall pending;
     private final StreamConfig mirror;
-    private final OtherRegions others;
+    private final Mode mode;
+    private final Function<StreamConfig, ApiCall> update;
     private final RegionCalls calls;
-    private final Consumer<UnaryOperator<StreamConfig>> done;
-    private final long deadline;
+    private final Decisions decisions;
+    private final String region;
 
+    private long deadline;
+    /** Null when it cannot be reached. */
+    private RemoteStream origin;
     /** The last sequence of the origin; -1 until it has stopped. */
     private long originEnd = -1;
+    /** Whether the origin may have recorded its decision. */
+    private boolean mayBeDecided;
+    /** What is reported if the time runs out now. */
+    private String obstacle = "the origin does not answer";
 
-    /** @param done runs when the mirror has everything, when the origin does not answer, or after 2 s; a failover mirror gets 2 s more */
+    /** @param update gives the promoting update, from the configuration of the last cut or from null */
     Handover(
             PendingCall pending,
             StreamConfig mirror,
-            OtherRegions others,
+            Mode mode,
+            Function<StreamConfig, ApiCall> update,
             RegionCalls calls,
-            Consumer<UnaryOperator<StreamConfig>> done) {
+            Decisions decisions) {
         this.pending = pending;
         this.mirror = mirror;
-        this.others = others;
+        this.mode = mode;
+        this.update = update;
         this.calls = calls;
-        this.done = done;
-        this.deadline = pending.waitedNanos() + MAX_WAIT_NANOS;
+        this.decisions = decisions;
+        this.region = pending.account().host().options().region();
+        this.deadline = pending.waitedNanos() + (mode == Mode.RESUMED ? MAX_RESUMED_NANOS : MAX_WAIT_NANOS);
     }
 
-    void begin() {
-        RemoteStreams remote = pending.account().context().remote();
-        List<RemoteStream> origins =
-                remote.named(remote.formerNames().resolve(mirror.mirror().name()));
-        if (origins.size() == 1 && others.inSync(origins.getFirst().region())) {
-            awaitStop(origins.getFirst());
+    void begin(OtherRegions others) {
+        origin = reachableOrigin(pending, mirror, others);
+        if (origin == null) {
+            giveUp(UNREACHABLE);
         } else {
-            chooseSkip();
+            awaitStop();
         }
     }
 
-    private void awaitStop(RemoteStream origin) {
-        info(origin.region(), origin.name(), info -> {
-            if (info.has("superseded_by")) {
-                // Only a later request is sure to follow the last publish.
-                info(origin.region(), origin.name(), last -> {
-                    originEnd = lastSequence(last);
-                    awaitCopy();
-                });
-            } else {
-                pending.later(POLL_NANOS, () -> awaitStop(origin));
+    private static RemoteStream reachableOrigin(PendingCall pending, StreamConfig mirror, OtherRegions others) {
+        RemoteStreams remote = pending.account().context().remote();
+        List<RemoteStream> origins =
+                remote.named(remote.formerNames().resolve(mirror.mirror().name()));
+        return origins.size() == 1 && others.inSync(origins.getFirst().region()) ? origins.getFirst() : null;
+    }
+
+    /** For a dry run: refuses a planned promotion that would be aborted as things stand. */
+    static void checkPlan(PendingCall pending, StreamConfig mirror, OtherRegions others, StandbyStatus status) {
+        String fault = reachableOrigin(pending, mirror, others) == null ? UNREACHABLE : faultOf(status);
+        if (!fault.isEmpty()) {
+            throw aborted(fault);
+        }
+    }
+
+    private void awaitStop() {
+        originInfo(info -> {
+            if (!info.has("superseded_by")) {
+                pending.later(POLL_NANOS, this::awaitStop);
+                return;
             }
+            originEnd = lastSequence(info);
+            if (isDecided(info)) {
+                afterDecision(info);
+            } else if (mode == Mode.RESUMED) {
+                giveUp("the origin has withdrawn its decision");
+            } else if (info.get("superseded_by").has("pending") && canResume()) {
+                cut(this::checkUpdate);
+            } else {
+                copyWithoutCuts();
+            }
+        });
+    }
+
+    private boolean canResume() {
+        Assignments assignments = pending.account().host().assignments();
+        return StreamRole.of(mirror).isStandby()
+                && (assignments == null || assignments.supports(ClusterFeature.HANDOVER));
+    }
+
+    // --- a standby that takes cuts ----------------------------------------------------------------------------------
+
+    /** Goes on once the standby has all of a cut that begins now. */
+    private void cut(Consumer<StandbyStatus> next) {
+        obstacle = "the mirror has not caught up in time";
+        tryCut(next);
+    }
+
+    private void tryCut(Consumer<StandbyStatus> next) {
+        if (left() <= 0) {
+            giveUp(obstacle);
+            return;
+        }
+        askStandby(pending, mirror, FailoverService.finalCut(), left(), reply -> {
+            if (reply.isOk()) {
+                StandbyStatus status = StandbyStatus.read(reply.body());
+                if (!status.takesCuts()) {
+                    copyWithoutCuts();
+                    return;
+                }
+                if (faultOf(status).isEmpty()) {
+                    next.accept(status);
+                    return;
+                }
+                obstacle = faultOf(status);
+                deadline = status.stopped() ? 0 : deadline;
+            }
+            pending.later(POLL_NANOS, () -> tryCut(next));
+        });
+    }
+
+    /** Empty when the standby has all of its last cut. */
+    private static String faultOf(StandbyStatus status) {
+        if (status == null || !status.takesCuts()) {
+            return NOT_UPGRADED;
+        }
+        if (!status.error().isEmpty()) {
+            return status.error();
+        }
+        if (status.promoted() == null) {
+            return "the mirror has not finished its first copy";
+        }
+        return status.gap() > 0 || status.missingConsumers() > 0
+                ? "the mirror lacks " + status.gap() + " messages and " + status.missingConsumers() + " consumers"
+                : "";
+    }
+
+    /** The origin must not decide for a standby whose promotion the catalog would refuse. */
+    private void checkUpdate(StandbyStatus status) {
+        deadline = pending.waitedNanos() + MAX_WAIT_NANOS;
+        RegionCalls.Request check = RegionCalls.Request.about(
+                "CHECK_UPDATE", mirror.name(), update.apply(status.promoted()).body());
+        calls.askWithError(
+                pending.account(),
+                region,
+                check,
+                left(),
+                answer -> pending.run(() -> {
+                    if (answer == null) {
+                        throw JsError.CLUSTER_NOT_AVAIL.raise();
+                    }
+                    if (answer.has("error")) {
+                        throw new JsException(
+                                JetStreamJson.readOwn(JetStreamJson.write(answer.get("error")), ApiError.class));
+                    }
+                    mayBeDecided = true;
+                    obstacle = "the origin has not confirmed its decision";
+                    awaitDecision();
+                }));
+    }
+
+    private void awaitDecision() {
+        decisions.request(pending.account(), origin, mirror.name());
+        pending.later(
+                POLL_NANOS,
+                () -> originInfo(info -> {
+                    if (isDecided(info)) {
+                        afterDecision(info);
+                    } else {
+                        awaitDecision();
+                    }
+                }));
+    }
+
+    private static boolean isDecided(ObjectNode info) {
+        return info.at("/superseded_by/pending").asText().equals("decided");
+    }
+
+    private void afterDecision(ObjectNode info) {
+        String chosen = info.at("/superseded_by/stream").asText();
+        mayBeDecided = chosen.equals(mirror.name())
+                && info.at("/superseded_by/region").asText().equals(region);
+        originEnd = lastSequence(info);
+        if (mayBeDecided) {
+            cut(status -> promote(status.promoted(), SkippedSequences.NONE, null));
+        } else {
+            giveUp("the origin is handing over to " + chosen);
+        }
+    }
+
+    // --- a plain mirror, or a region of 0.4.0 -----------------------------------------------------------------------
+
+    private void copyWithoutCuts() {
+        if (mode != Mode.ANYWAY) {
+            giveUp(NOT_UPGRADED);
+            return;
+        }
+        // Only a later request is sure to follow the last publish.
+        originEnd = -1;
+        originInfo(last -> {
+            originEnd = lastSequence(last);
+            awaitCopy();
         });
     }
 
     private void awaitCopy() {
-        info(pending.account().host().options().region(), mirror.name(), info -> {
-            if (lastSequence(info) >= originEnd) {
-                finish();
-            } else {
+        info(region, mirror.name(), Math.max(POLL_NANOS, left()), info -> {
+            if (info != null && lastSequence(info) < originEnd && left() > 0) {
                 pending.later(POLL_NANOS, this::awaitCopy);
+            } else if (StreamRole.of(mirror).isStandby()) {
+                askStandby(pending, mirror, FailoverService.copyNow(), MAX_WAIT_NANOS, _ -> promoteAsItIs());
+            } else {
+                promoteAsItIs();
             }
         });
     }
 
-    /** A failover mirror first copies the final positions of the origin's consumers. */
-    private void finish() {
-        if (!StreamRole.of(mirror).isStandby()) {
-            done.accept(SkippedSequences.NONE::setIn);
-            return;
+    // --- the end ----------------------------------------------------------------------------------------------------
+
+    private void giveUp(String why) {
+        StreamConfig now = pending.account().streamConfig(mirror.name());
+        if (now != null && now.mirror() == null) {
+            // Another request has promoted it meanwhile.
+            pending.answerHere(update.apply(null));
+        } else if (mode == Mode.ANYWAY) {
+            promoteAsItIs();
+        } else if (mayBeDecided) {
+            throw OwnError.PROMOTION_PENDING.raise("the promotion is not finished: " + why
+                    + "; if the origin has decided, it stays stopped and the promotion completes by itself");
+        } else {
+            throw aborted(why);
         }
-        LetterCalls letters = new LetterCalls(pending.account().context());
-        letters.ask(mirror.name(), FailoverService.copyNow(), _ -> {
-            letters.close();
-            pending.run(this::chooseSkip);
-        });
     }
 
-    /** Readers keep their positions under the origin's name, so a failover mirror must not use a sequence again. */
-    private void chooseSkip() {
+    private static JsException aborted(String why) {
+        return OwnError.PROMOTION_ABORTED.raise("the planned promotion was aborted: " + why);
+    }
+
+    /** Readers keep their positions under the origin's name, so a standby must not use a sequence again. */
+    private void promoteAsItIs() {
         if (!StreamRole.of(mirror).isStandby()) {
-            done.accept(SkippedSequences.NONE::setIn);
+            pending.answerHere(PromoteRequest.amended(update.apply(null), SkippedSequences.NONE::setIn));
             return;
         }
-        ask(pending.account().host().options().region(), mirror.name(), MAX_WAIT_NANOS, info -> {
-            if (info == null) {
-                throw JsError.CLUSTER_NOT_AVAIL.raise();
-            }
-            long copied = lastSequence(info);
-            long known = Math.max(originEnd, copied + info.at("/mirror/lag").asLong());
-            boolean complete = originEnd >= 0 && copied >= originEnd;
-            SkippedSequences skipped = complete
-                    ? SkippedSequences.NONE
-                    : SkippedSequences.after(copied, known, originEnd >= 0 ? 1 : unheardSeconds(info));
-            StreamConfig origin =
-                    pending.account().context().remote().current(mirror.mirror().name());
-            List<SkippedSequences> earlier = origin == null ? List.of() : SkippedSequences.all(origin);
-            String stateAt = complete ? null : info.at("/failover/copied_at").textValue();
-            done.accept(config -> skipped.setIn(config, earlier, stateAt));
-        });
+        status(
+                pending,
+                mirror,
+                status -> info(region, mirror.name(), MAX_WAIT_NANOS, info -> {
+                    if (info == null) {
+                        throw JsError.CLUSTER_NOT_AVAIL.raise();
+                    }
+                    boolean cuts = status != null && status.takesCuts();
+                    long copied = cuts ? status.lastSequence() : lastSequence(info);
+                    long heard = Math.max(
+                            cuts ? status.originLast() : 0,
+                            lastSequence(info) + info.at("/mirror/lag").asLong());
+                    // An origin that has stopped goes on if the link fails now.
+                    long unheard = originEnd < 0 ? unheardSeconds(info) : cuts ? MARGIN_SECONDS : 1;
+                    boolean complete = !cuts && originEnd >= 0 && copied >= originEnd;
+                    promote(
+                            cuts ? status.promoted() : null,
+                            complete
+                                    ? SkippedSequences.NONE
+                                    : SkippedSequences.after(copied, Math.max(originEnd, heard), unheard),
+                            complete && !info.path("failover").has("error")
+                                    ? null
+                                    : info.at("/failover/copied_at").textValue());
+                }));
+    }
+
+    private void promote(StreamConfig ofCut, SkippedSequences skipped, String stateAt) {
+        StreamConfig known =
+                pending.account().context().remote().current(mirror.mirror().name());
+        List<SkippedSequences> earlier = known == null ? List.of() : SkippedSequences.all(known);
+        pending.answerHere(
+                PromoteRequest.amended(update.apply(ofCut), config -> skipped.setIn(config, earlier, stateAt)));
     }
 
     /** Without the time of the last copy, the silence counts from the last message, or from the mirror's creation. */
@@ -139,15 +341,47 @@ final class Handover {
         return info.at("/state/last_seq").asLong();
     }
 
-    private void info(String region, String stream, Consumer<ObjectNode> next) {
-        long left = deadline - pending.waitedNanos();
-        if (left <= 0) {
-            finish();
+    // --- asking -----------------------------------------------------------------------------------------------------
+
+    private long left() {
+        return deadline - pending.waitedNanos();
+    }
+
+    /** @param next gets null for a stream that is no standby, or is led by a node of 0.4.0 */
+    static void status(PendingCall pending, StreamConfig mirror, Consumer<StandbyStatus> next) {
+        if (!StreamRole.of(mirror).isStandby()) {
+            next.accept(null);
             return;
         }
-        ask(region, stream, left, info -> {
+        askStandby(pending, mirror, FailoverService.status(), MAX_WAIT_NANOS, reply -> {
+            if (reply.status() == LetterReply.Status.UNANSWERED) {
+                throw JsError.CLUSTER_NOT_AVAIL.raise();
+            }
+            next.accept(reply.isOk() ? StandbyStatus.read(reply.body()) : null);
+        });
+    }
+
+    private static void askStandby(
+            PendingCall pending,
+            StreamConfig mirror,
+            LetterRequest request,
+            long timeoutNanos,
+            Consumer<LetterReply> next) {
+        LetterCalls letters = new LetterCalls(pending.account().context());
+        letters.ask(mirror.name(), request, timeoutNanos, reply -> {
+            letters.close();
+            pending.run(() -> next.accept(reply));
+        });
+    }
+
+    private void originInfo(Consumer<ObjectNode> next) {
+        if (left() <= 0) {
+            giveUp(obstacle);
+            return;
+        }
+        info(origin.region(), origin.name(), left(), info -> {
             if (info == null) {
-                finish();
+                giveUp(obstacle);
             } else {
                 next.accept(info);
             }
@@ -155,9 +389,8 @@ final class Handover {
     }
 
     /** @param next gets the stream's info, or null */
-    private void ask(String region, String stream, long timeoutNanos, Consumer<ObjectNode> next) {
-        String subject = "$JS.API.STREAM.INFO." + Subjects.fromUtf8(stream);
-        RegionCalls.Request request = new RegionCalls.Request(subject, null, Headers.NONE, Headers.NONE, null);
-        calls.ask(pending.account(), region, request, timeoutNanos, info -> pending.run(() -> next.accept(info)));
+    private void info(String asked, String stream, long timeoutNanos, Consumer<ObjectNode> next) {
+        RegionCalls.Request request = RegionCalls.Request.about("INFO", stream, Headers.NONE);
+        calls.ask(pending.account(), asked, request, timeoutNanos, info -> pending.run(() -> next.accept(info)));
     }
 }

@@ -127,6 +127,19 @@ final class OtherRegions {
         });
     }
 
+    /** The streams that have decided on a successor, in the regions that answer. */
+    List<Change> handedOver() {
+        return followers.values().stream()
+                .filter(Follower::inSync)
+                .flatMap(follower -> follower.copy().handedOver())
+                .toList();
+    }
+
+    /** As {@link Follower#sync}, for a known region. */
+    void sync(String region, Runnable done) {
+        followers.get(region).sync(done);
+    }
+
     /** Sorted. */
     Set<String> names() {
         return followers.keySet();

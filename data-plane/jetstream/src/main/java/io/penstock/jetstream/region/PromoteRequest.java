@@ -1,7 +1,6 @@
 package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.config.MetadataFlag;
@@ -16,28 +15,49 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Turns {@code STREAM.PROMOTE} into the update that it stands for. */
 final class PromoteRequest {
-    /** @param subjects in place of the origin's; may be absent */
-    record Body(@JsonProperty("subjects") List<String> subjects) {}
+    /**
+     * @param subjects in place of the origin's; may be absent
+     * @param planned whether to abort instead of leaving anything behind
+     */
+    record Body(
+            @JsonProperty("subjects") List<String> subjects,
+            @JsonProperty("planned") boolean planned) {}
 
     private PromoteRequest() {}
 
-    static ApiCall asUpdate(ApiCall call, StreamConfig stream, RemoteStreams remote) {
-        List<String> subjects;
+    static Body read(ApiCall call) {
         try {
-            subjects = Calls.isBlank(call.body())
-                    ? null
-                    : JetStreamJson.read(call.body(), Body.class, true).subjects();
+            return Calls.isBlank(call.body())
+                    ? new Body(null, false)
+                    : JetStreamJson.read(call.body(), Body.class, true);
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }
-        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote::current);
+    }
+
+    /** @param ofCut the configuration that a standby's last cut gives it, or null */
+    static ApiCall asUpdate(ApiCall call, StreamConfig stream, StreamConfig ofCut) {
+        List<String> subjects = Objects.requireNonNullElse(read(call).subjects(), List.of());
+        if (ofCut == null || stream.mirror() == null) {
+            return updateTo(
+                    call, promoted(stream, subjects, call.account().context().remote()::current));
+        }
+        return updateTo(
+                call,
+                subjects.isEmpty()
+                        ? ofCut
+                        : ofCut.toBuilder().subjects(subjects).build());
+    }
+
+    static ApiCall updateTo(ApiCall call, StreamConfig config) {
         String verb = DryRun.asked(call) ? "CHECK_UPDATE." : "UPDATE.";
-        String subject = "$JS.API.STREAM." + verb + Subjects.fromUtf8(stream.name());
+        String subject = "$JS.API.STREAM." + verb + Subjects.fromUtf8(config.name());
         return new ApiCall(
                 call.account(),
                 subject,
@@ -116,6 +136,7 @@ final class PromoteRequest {
     /** What the origin's consumers and buckets rely on. */
     private static void takeOverForWorkers(StreamConfig mirror, StreamConfig origin, StreamConfig.Builder config) {
         config.retention(origin.retention())
+                .sealed(mirror.sealed() || origin.sealed())
                 .sources(origin.sources())
                 .consumerLimits(origin.consumerLimits())
                 .denyDelete(mirror.denyDelete() || origin.denyDelete())

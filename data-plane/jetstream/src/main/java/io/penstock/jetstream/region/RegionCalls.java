@@ -64,6 +64,12 @@ final class RegionCalls {
             this(subject, reply, headers, body, origin, null);
         }
 
+        /** A node's own request about a stream. */
+        static Request about(String verb, String stream, byte[] body) {
+            return new Request(
+                    API + "STREAM." + verb + "." + Subjects.fromUtf8(stream), null, Headers.NONE, body, null);
+        }
+
         static Request of(ApiCall call) {
             return new Request(
                     call.subject(), call.reply(), call.headers(), call.body(), call.origin(), call.formerName());
@@ -343,6 +349,17 @@ final class RegionCalls {
 
     /** Asks a region, which may be this one, for its part of an answer. {@code done} gets null without one. */
     void ask(HostedAccount account, String region, Request request, long timeoutNanos, Consumer<ObjectNode> done) {
+        askWithError(
+                account,
+                region,
+                request,
+                timeoutNanos,
+                fields -> done.accept(fields == null || fields.has("error") ? null : fields));
+    }
+
+    /** As {@link #ask}, but a refusal is an answer too. */
+    void askWithError(
+            HostedAccount account, String region, Request request, long timeoutNanos, Consumer<ObjectNode> done) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         String inbox = INBOX + Advisories.id(control.random());
         InternalClient.InternalSubscription subscription =
@@ -353,7 +370,7 @@ final class RegionCalls {
             timeout.cancel();
             subscription.close();
             ObjectNode fields = body.length == 0 ? null : JetStreamJson.readOwn(body, ObjectNode.class);
-            done.accept(fields == null || fields.has("error") ? null : fields.without("type"));
+            done.accept(fields == null ? null : fields.without("type"));
         }));
     }
 }

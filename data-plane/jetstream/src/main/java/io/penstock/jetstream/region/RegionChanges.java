@@ -3,13 +3,13 @@ package io.penstock.jetstream.region;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.broker.internal.OpenRegions;
 import io.penstock.jetstream.account.RemoteStream;
-import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.SubjectTree;
 import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
@@ -19,14 +19,14 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,9 +52,17 @@ final class RegionChanges {
     private final RegionCalls calls;
     private final RegionRpc rpc;
     private final Announcer announcer;
+    private final Decisions decisions;
 
     RegionChanges(
-            String region, OwnStreams own, OtherRegions others, RegionCalls calls, RegionRpc rpc, Announcer announcer) {
+            String region,
+            OwnStreams own,
+            OtherRegions others,
+            RegionCalls calls,
+            RegionRpc rpc,
+            Announcer announcer,
+            Decisions decisions) {
+        this.decisions = decisions;
         this.region = region;
         this.own = own;
         this.others = others;
@@ -203,18 +211,32 @@ final class RegionChanges {
 
     // --- update and promote ---------------------------------------------------------------------------------------
 
-    /** @param update the pending request, or the update that it stands for */
     void update(PendingCall pending, ApiCall update, String name) {
-        StreamConfig before = own.get(pending.account().name(), name);
+        update(pending, update, name, Handover.Mode.ANYWAY, _ -> update);
+    }
+
+    /**
+     * @param update the pending request, or the update that it stands for
+     * @param afterCut gives that update anew, from the configuration of a later cut or from null
+     */
+    private void update(
+            PendingCall pending,
+            ApiCall update,
+            String name,
+            Handover.Mode mode,
+            Function<StreamConfig, ApiCall> afterCut) {
+        StreamConfig before = existing(pending, name);
         StreamConfig config = updated(update, before);
         Runnable proceed = () -> pending.answerHere(update);
         boolean failsOver = config != null && StreamRole.of(before).isStandby() && config.mirror() == null;
         if (config == null || (!failsOver && new HashSet<>(before.subjects()).containsAll(config.subjects()))) {
             proceed.run();
         } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {
-            Consumer<UnaryOperator<StreamConfig>> promote =
-                    amend -> pending.answerHere(PromoteRequest.amended(update, amend));
-            claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, promote).begin());
+            claim(
+                    pending,
+                    config,
+                    () -> false,
+                    () -> new Handover(pending, before, mode, afterCut, calls, decisions).begin(others));
         } else {
             claim(pending, config, () -> false, proceed);
         }
@@ -232,16 +254,45 @@ final class RegionChanges {
 
     void promote(PendingCall pending, String name) {
         StreamConfig mirror = existing(pending, name);
-        Runnable proceed = () -> {
-            RemoteStreams remote = pending.account().context().remote();
-            update(pending, PromoteRequest.asUpdate(pending.call(), existing(pending, name), remote), name);
-        };
+        boolean planned = PromoteRequest.read(pending.call()).planned();
+        if (pending.account().context().awaitsSuccessor(mirror)) {
+            takeBack(pending, mirror, planned);
+            return;
+        }
+        if (planned && StreamRole.of(mirror) == StreamRole.MIRROR) {
+            throw OwnError.PROMOTION_ABORTED.raise("a planned promotion needs a failover mirror");
+        }
+        Handover.Mode mode = pending.call().isPart()
+                ? Handover.Mode.RESUMED
+                : planned ? Handover.Mode.PLANNED : Handover.Mode.ANYWAY;
+        Function<StreamConfig, ApiCall> afterCut =
+                ofCut -> PromoteRequest.asUpdate(pending.call(), existing(pending, name), ofCut);
+        Runnable proceed = () -> Handover.status(pending, mirror, status -> {
+            if (planned && mirror.mirror() != null && DryRun.asked(pending.call())) {
+                Handover.checkPlan(pending, mirror, others, status);
+            }
+            update(pending, afterCut.apply(status == null ? null : status.promoted()), name, mode, afterCut);
+        });
         if (mirror.mirror() != null
                 && pending.account().context().remote().current(mirror.mirror().name()) == null) {
             others.sync(pending.account(), pending.then(proceed));
         } else {
             proceed.run();
         }
+    }
+
+    /** Promotes an origin whose standby's region was lost in the middle of a hand-over. */
+    private void takeBack(PendingCall pending, StreamConfig origin, boolean planned) {
+        Successor successor = Successor.of(origin);
+        if (planned || others.reachable(successor.region())) {
+            throw OwnError.PROMOTION_ABORTED.raise(
+                    "the stream is handing over to " + successor.stream() + ": promote that mirror, or delete it");
+        }
+        if (!DryRun.asked(pending.call())) {
+            decisions.takeBack(pending.account(), origin);
+        }
+        // The catalog runs changes in order, so this one answers with the outcome.
+        pending.answerHere(PromoteRequest.updateTo(pending.call(), origin));
     }
 
     private StreamConfig existing(PendingCall pending, String name) {

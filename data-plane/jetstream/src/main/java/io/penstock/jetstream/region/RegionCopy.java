@@ -3,16 +3,19 @@ package io.penstock.jetstream.region;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * This node's copy of another region's entries. It passes them on to the accounts, which are charged for them. Owned by the
@@ -31,6 +34,9 @@ final class RegionCopy {
 
     /** Accounts with streams that wait for the first news of this region. */
     private final Set<String> awaiting = new HashSet<>();
+
+    /** The streams that have a {@link Successor}. */
+    private final Map<Change.Key, Change> handedOver = new LinkedHashMap<>();
 
     private boolean unsaved;
 
@@ -53,6 +59,10 @@ final class RegionCopy {
             case STREAM -> remote.set(region, change.name(), change.config());
             case CLAIM -> remote.claim(region, old, change.config());
             case USAGE -> remote.report(region, change.removes() ? Map.of() : change.usage());
+        }
+        if (change.kind() == Change.Kind.STREAM) {
+            handedOver.compute(
+                    change.key(), (_, _) -> change.removes() || Successor.of(change.config()) == null ? null : change);
         }
         unsaved |= change.kind() == Change.Kind.STREAM;
         if (affects(change.account(), old) || affects(change.account(), change.config())) {
@@ -95,6 +105,10 @@ final class RegionCopy {
                             host.execute(() -> host.account(account).streams().regionsChanged()));
         }
         affected.clear();
+    }
+
+    Stream<Change> handedOver() {
+        return handedOver.values().stream();
     }
 
     /** A copy. */

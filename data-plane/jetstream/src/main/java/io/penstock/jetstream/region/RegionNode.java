@@ -32,6 +32,7 @@ public final class RegionNode {
     private OtherRegions others;
     private Announcer announcer;
     private RegionCalls calls;
+    private Decisions decisions;
 
     /** The regions whose prefixes the accounts listen on. */
     private Set<String> addressed = Set.of();
@@ -56,7 +57,10 @@ public final class RegionNode {
         others = new OtherRegions(hosts, own, settings.view(), rpc, file);
         announcer = new Announcer(control, own, rpc);
         calls = new RegionCalls(control, others, rpc);
-        RegionChanges changes = new RegionChanges(control.options().region(), own, others, calls, rpc, announcer);
+        decisions = new Decisions(control, own, others, calls, rpc, announcer);
+        decisions.start();
+        RegionChanges changes =
+                new RegionChanges(control.options().region(), own, others, calls, rpc, announcer, decisions);
         hosts.catalog(new RegionCatalog(hosts.catalog(), own, others, calls, changes));
         hosts.census(new RegionCensus(control, hosts.census(), own, others, rpc));
         hosts.watchAccess(this::accessChanged);
@@ -111,6 +115,7 @@ public final class RegionNode {
             }
             if (ticks++ % TICKS_PER_BEAT == 0) {
                 announcer.beat();
+                decisions.review();
                 others.save();
             }
         } catch (RuntimeException e) {

@@ -77,6 +77,11 @@ final class RegionRpc {
         send(PREFIX + verb, null, message);
     }
 
+    /** Sends a request that has no answer. */
+    void tell(String region, String verb, Object request) {
+        broadcast(in(region, verb), request);
+    }
+
     /** @param done gets the answer, or null when there is none in time; always in a later turn */
     <R> void ask(String region, String verb, Object request, Class<R> type, long timeoutNanos, Consumer<R> done) {
         String reply = inbox + ++calls;

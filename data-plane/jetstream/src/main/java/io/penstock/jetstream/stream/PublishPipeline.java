@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -47,7 +48,7 @@ final class PublishPipeline {
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
 
-    /** The subjects that a promoted mirror has left to a stream with a gate; null while none supersedes it. */
+    /** The subjects that a promoted mirror has left to a stream with a gate or a successor; null while none supersedes it. */
     private List<String> remainingSubjects;
 
     PublishPipeline(StreamWriter writer, Ownership ownership) {
@@ -311,7 +312,8 @@ final class PublishPipeline {
     }
 
     void regionsChanged() {
-        if (gate != null) {
+        remainingSubjects = null;
+        if (gate != null || Successor.of(writer.machine().config()) != null) {
             Standing standing =
                     writer.account().remote().standing(writer.machine().config());
             remainingSubjects = standing.successor() == null ? null : standing.subjects();

@@ -12,7 +12,9 @@ public enum OwnError {
     CLUSTER_NOT_UPGRADED(19008, 503),
     PRODUCER_OUT_OF_ORDER(19010, 400),
     PRODUCER_INVALID(19011, 400),
-    MQTT_STREAM(19020, 403);
+    MQTT_STREAM(19020, 403),
+    PROMOTION_ABORTED(19030, 409),
+    PROMOTION_PENDING(19031, 503);
 
     private final int code;
     private final int httpCode;

@@ -12,6 +12,7 @@ import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
@@ -128,6 +129,9 @@ public final class StreamAdmission {
 
     public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
         StreamConfig asked = request.config();
+        if (Successor.REPLY.equals(call.reply())) {
+            return Successor.decide(before, asked);
+        }
         if (request.byFormerName()) {
             asked = keepingStorage(before, asked, call.formerName());
         }

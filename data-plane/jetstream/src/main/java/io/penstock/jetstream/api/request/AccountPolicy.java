@@ -7,6 +7,7 @@ import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.source.Failover;
@@ -85,6 +86,9 @@ public final class AccountPolicy {
     }
 
     public static StreamConfig update(ApiCall call, StreamConfig before, StreamConfig asked) {
+        if (!call.trusted() && call.account().context().awaitsSuccessor(before)) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
+        }
         MetadataFlag.check(asked);
         StreamConfig config = DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
         // An application that declares its stream at each start does not know what was set in the console.
@@ -117,7 +121,8 @@ public final class AccountPolicy {
 
     /** Only the server sets a promotion, because it takes subjects away from a stream of another region. */
     private static StreamConfig withPromotion(
-            HostedAccount account, StreamConfig existing, StreamConfig asked, boolean promotes) {
+            HostedAccount account, StreamConfig existing, StreamConfig given, boolean promotes) {
+        StreamConfig asked = Successor.set(given, existing == null ? null : Successor.of(existing));
         if (!account.context().spansRegions() && !StreamRole.of(asked).isPromoted()) {
             return asked;
         }

@@ -8,7 +8,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Map;
 
 /**
- * Lets the control plane ask whether a create, update or promotion would succeed. The request passes through the checks of the real one and is
+ * Lets the control plane or a node ask whether a create, update or promotion would succeed. The request passes through the checks of the real one and is
  * answered with the configuration that would be stored, before anything is proposed.
  *
  * <p>It has subjects of its own because a node that does not know a header would ignore it and make the change.
@@ -26,7 +26,7 @@ public final class DryRun {
     private DryRun() {}
 
     public static boolean asked(ApiCall call) {
-        return call.management() && call.subject().startsWith(PREFIX);
+        return (call.management() || call.isPart()) && call.subject().startsWith(PREFIX);
     }
 
     /** The subject by which the request is dispatched: for a dry run that of the real request. */

@@ -3,11 +3,13 @@ package io.penstock.jetstream.api.request;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.DeclaredReplicas;
+import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.failover.FailoverMirror;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
@@ -120,7 +122,14 @@ public final class Views {
         if (mirror != null && StreamRole.of(machine.config()).isStandby()) {
             mirror.describe(info.putObject("failover"));
         }
-        return account.remote().standing(machine.config()).addTo(info);
+        account.remote().standing(machine.config()).addTo(info);
+        if (info.get("superseded_by") instanceof ObjectNode successor
+                && leader != null
+                && leader.group().supports(ClusterFeature.HANDOVER)
+                && account.role(machine.config()) == StreamRole.HANDING_OVER) {
+            successor.put("pending", Successor.of(machine.config()) == null ? "claimed" : "decided");
+        }
+        return info;
     }
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */

@@ -90,7 +90,7 @@ public final class AckInterest {
             boolean mayBeForeign = leafLinked
                     || StreamRole.of(config).isPromoted()
                     || context.account().remote().formerNames().isTaken(config);
-            if (receiver.takes(consumer)) {
+            if (receiver.takes(consumer) && !context.account().awaitsSuccessor(config)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
                     receiver.acknowledge(consumer, ack, reply, recipient, body, mayBeForeign);
                 }

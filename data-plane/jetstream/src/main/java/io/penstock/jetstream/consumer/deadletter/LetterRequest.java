@@ -112,4 +112,8 @@ public sealed interface LetterRequest {
     private static <T> List<T> list(ByteReader in, Supplier<T> element) {
         return Stream.generate(element).limit(in.varint()).toList();
     }
+
+    static boolean isForFailover(byte[] encoded) {
+        return encoded.length > 0 && encoded[0] == 'F';
+    }
 }

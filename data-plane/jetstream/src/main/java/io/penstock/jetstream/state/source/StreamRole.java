@@ -17,7 +17,7 @@ public enum StreamRole {
     PROMOTED,
     /**
      * Its standby is about to be promoted, or may have been while this node was down. It takes no publishes and delivers
-     * nothing, but acks still count.
+     * nothing, but acks count until it has recorded its successor.
      */
     HANDING_OVER,
     /** Its standby has replaced it. It keeps its messages, and its consumers stand still. */
