@@ -412,6 +412,11 @@ class RaftNodeFaultTest {
         JournalGroup entries = node.journal.group(1000);
         AtomicReference<TestingDisk> crashed = new AtomicReference<>();
 
+        node.disk.failWith((operation, path) -> {
+            if (path.toString().startsWith("/raft/1000.")) {
+                throw new IOException("No space left on device");
+            }
+        });
         rig.on(node.name, () -> {
             node.engine.remove("g");
             assertThat(entries.lastIndex()).isPositive();

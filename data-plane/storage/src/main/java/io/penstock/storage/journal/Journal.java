@@ -74,6 +74,11 @@ public final class Journal implements AutoCloseable {
         return groups.computeIfAbsent(id, number -> new JournalGroup(this, new GroupState(number)));
     }
 
+    /** The groups that the journal has recovered or handed out. */
+    public List<JournalGroup> groups() {
+        return List.copyOf(groups.values());
+    }
+
     public JournalOptions options() {
         return options;
     }

@@ -5,18 +5,22 @@ import io.penstock.consensus.raft.log.SmallFile;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases a removed group's log and vote once its engine has stopped writing them. Until then the file
- * {@code NUMBER.removed} records the removal, so that the next start can finish it.
+ * Erases a removed group's log and vote once its engine has stopped writing them. The table of groups records the
+ * removal, so that the next start can finish it.
  */
 public final class GroupRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRemoval.class);
-    private static final Pattern MARKER = Pattern.compile("(\\d{1,9})\\.removed");
+
+    /** A group's files. Older releases marked a removal with {@code NUMBER.removed}. */
+    private static final Pattern FILE = Pattern.compile("(\\d{1,9})\\.(mark|vote|removed)");
 
     private final NodeContext node;
 
@@ -26,12 +30,6 @@ public final class GroupRemoval {
 
     /** @param closing the group's log if it was open, else null */
     public void remove(GroupTable.Row row, RaftLog closing) {
-        try {
-            marker(row.number()).write(new byte[1]);
-        } catch (IOException e) {
-            // Removing a group frees space, so it must go on when the disk is full.
-            LOG.warn("cannot record the removal of group {}: {}", row.name(), e.getMessage());
-        }
         node.table().remove(row.name());
         if (closing == null) {
             erase(row.number());
@@ -42,24 +40,19 @@ public final class GroupRemoval {
 
     /** Finishes the removals that the previous process began. A group that is still in the table stays. */
     public void resume() {
+        Set<Integer> stored = new TreeSet<>();
+        node.journal().groups().stream().filter(log -> log.lastIndex() > 0).forEach(log -> stored.add(log.id()));
         try {
             for (String file : node.disk().list(node.directory())) {
-                Matcher match = MARKER.matcher(file);
+                Matcher match = FILE.matcher(file);
                 if (match.matches()) {
-                    resume(Integer.parseInt(match.group(1)));
+                    stored.add(Integer.parseInt(match.group(1)));
                 }
             }
         } catch (IOException e) {
-            LOG.warn("cannot finish the removal of groups: {}", e.getMessage());
+            LOG.warn("cannot list the files of removed groups: {}", e.getMessage());
         }
-    }
-
-    private void resume(int number) throws IOException {
-        if (node.table().rows().stream().anyMatch(row -> row.number() == number)) {
-            marker(number).delete();
-        } else {
-            erase(number);
-        }
+        stored.stream().filter(node.table()::retired).forEach(this::erase);
     }
 
     private void erase(int number) {

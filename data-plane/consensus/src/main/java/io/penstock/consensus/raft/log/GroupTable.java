@@ -122,6 +122,13 @@ public final class GroupTable {
         return rows.get(name);
     }
 
+    /** Whether this table gave the number to a group and has dropped it since. No group gets it again. */
+    public synchronized boolean retired(int number) {
+        return number >= FIRST_NUMBER
+                && number < nextNumber
+                && rows.values().stream().noneMatch(row -> row.number == number);
+    }
+
     public synchronized Row add(String name, List<String> initialVoters) {
         Row row = new Row(
                 name,
