@@ -20,7 +20,7 @@ final class LossyLinks implements PeerLinks {
     }
 
     /** A real link loses nothing without breaking, and after so much silence it fails all who wait, however patient. */
-    private static final long SILENCE_MILLIS = 3_000;
+    private static final long SILENCE_MILLIS = 4_500;
 
     private final PeerLinks links;
     private final Loss loss;
@@ -93,6 +93,11 @@ final class LossyLinks implements PeerLinks {
     @Override
     public boolean up(String name) {
         return links.up(name);
+    }
+
+    @Override
+    public boolean quiet(String name) {
+        return links.quiet(name);
     }
 
     @Override

@@ -150,7 +150,7 @@ class JournalDamageWireTest {
         assertThat(store(1).resolve("damaged/1/journal")).isDirectory();
         // With what it has forgotten there is no majority.
         nodes.assertRefused(ELECTION, "S.2", 0);
-        assertThat(nodes.node(1).log()).doesNotContain("votes from now on").doesNotContain("standing for election");
+        assertThat(nodes.node(1).log()).doesNotContain("votes from now on").doesNotContain("this node leads, term");
         nodes.start(2);
         nodes.awaitReady();
         nodes.awaitWhole(0, "S", 3);

@@ -67,7 +67,9 @@ public enum ClusterFeature {
     /** The acks of held messages that name their consumer's generation. */
     HOLD_ACKS(11),
     /** An origin records to which standby it hands over, and that standby's region completes the promotion. */
-    HANDOVER(12);
+    HANDOVER(12),
+    /** A voter keeps its promise to a leader that returns during an election, so leaders may wait out a stall. */
+    WAITING_LEADERS(12);
 
     private final int version;
 

@@ -121,6 +121,12 @@ final class LinkConnection extends ByteToMessageDecoder {
         return version;
     }
 
+    /** Leaves a pause of the links' thread out of the silence; on that thread. */
+    void discount(long pausedNanos) {
+        long heard = lastHeard;
+        lastHeard = heard + Math.min(pausedNanos, System.nanoTime() - heard);
+    }
+
     long silentNanos() {
         return System.nanoTime() - lastHeard;
     }

@@ -9,7 +9,7 @@ package io.penstock.consensus.link;
  * @param port port to listen on, 0 for any that is free
  * @param trust the secret and the certificates
  * @param doubtMillis time without a sign of life after which listeners hear that a peer is silent; default 1,500
- * @param silenceMillis time without a sign of life after which a link counts as lost; default 3,000
+ * @param silenceMillis time without a sign of life after which a link counts as lost; default 4,500
  * @param backlogBytes bytes that may wait to be sent to a peer; default a sixteenth of the heap, 16 to 64 MiB
  * @param versions the versions of the peer protocol that this node offers; default all that it supports
  */
@@ -49,7 +49,7 @@ public record LinkOptions(
                 0,
                 trust,
                 1_500,
-                3_000,
+                4_500,
                 Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 64 << 20));
     }
 

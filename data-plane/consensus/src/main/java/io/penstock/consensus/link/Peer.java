@@ -31,6 +31,9 @@ final class Peer {
     /** The node whose name comes later leaves the greeting to the other for so long. */
     private static final long COURTESY_MILLIS = 250;
 
+    /** Two pings were missed. */
+    private static final long QUIET_NANOS = 1_000_000_000;
+
     private record Waiting(LinkConnection connection, long deadline, CompletableFuture<byte[]> answer) {}
 
     final String name;
@@ -39,6 +42,7 @@ final class Peer {
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
 
     private volatile LinkConnection connection;
+    private volatile boolean quietAtTick;
 
     /** Whom to call; null host: only it may call us. */
     private String host;
@@ -49,6 +53,7 @@ final class Peer {
     private boolean callScheduled;
     private boolean tellRefusal;
     private boolean toldSilence;
+    private boolean pausedBefore;
     private long waitMillis = FIRST_WAIT_MILLIS;
     private String lastComplaint = "";
 
@@ -59,6 +64,16 @@ final class Peer {
 
     boolean up() {
         return connection != null;
+    }
+
+    /** Only a tick can begin it, because only a tick knows whether this process was paused. */
+    boolean quiet() {
+        return quietAtTick && quietNow();
+    }
+
+    private boolean quietNow() {
+        LinkConnection present = connection;
+        return present != null && present.silentNanos() > QUIET_NANOS;
     }
 
     int version() {
@@ -148,7 +163,7 @@ final class Peer {
         if (present == null) {
             return null;
         }
-        boolean alive = present.silentNanos() < links.silenceNanos() / 2;
+        boolean alive = present.silentNanos() < links.silenceNanos() / 3;
         if (present.peerLife() != caller.life()) {
             return alive ? "another node has the name '" + caller.name() + "'" : null;
         }
@@ -273,9 +288,13 @@ final class Peer {
         waitMillis = Math.min(LONGEST_WAIT_MILLIS, waitMillis * 2);
     }
 
-    /** Time passes: signs of life, requests without an answer. */
-    void tick(long now, boolean ping) {
+    /** Pings, and ends what has timed out. The time for which this thread did not run is not the peer's silence. */
+    void tick(long now, long pausedNanos, boolean ping) {
         LinkConnection present = connection;
+        if (present != null) {
+            present.discount(pausedNanos);
+        }
+        quietAtTick = quietNow();
         boolean silent = present != null && present.silentNanos() > links.doubtNanos();
         if (silent && !toldSilence) {
             links.tellSilent(name);
@@ -287,6 +306,14 @@ final class Peer {
         } else if (present != null && ping) {
             present.send(new LinkFrame(LinkFrame.Kind.PING, 0, "", LinkFrame.NOTHING), true);
         }
+        // After a pause, answers get one tick to be read.
+        pausedBefore = pausedNanos > 0 && !pausedBefore;
+        if (!pausedBefore) {
+            expireRequests(now);
+        }
+    }
+
+    private void expireRequests(long now) {
         for (Iterator<Waiting> each = waiting.values().iterator(); each.hasNext(); ) {
             Waiting asked = each.next();
             if (asked.deadline - now <= 0) {

@@ -31,6 +31,11 @@ public interface PeerLinks extends AutoCloseable {
     /** Whether there is a link now. */
     boolean up(String name);
 
+    /** Whether the link is up, but nothing has arrived on it for a second in which this process ran. */
+    default boolean quiet(String name) {
+        return false;
+    }
+
     /**
      * The version of the peer protocol agreed with a peer, see {@link VersionRange}; 0 while there is no link. A peer that
      * restarts may come back with another version.

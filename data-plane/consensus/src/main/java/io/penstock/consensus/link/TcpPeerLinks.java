@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class TcpPeerLinks implements PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(TcpPeerLinks.class);
     private static final long TICK_MILLIS = 100;
-    private static final int PING_TICKS = 5;
+    private static final long PING_NANOS = 500_000_000;
     private static final int CONNECT_MILLIS = 1_000;
 
     private final LinkOptions options;
@@ -52,7 +52,8 @@ public final class TcpPeerLinks implements PeerLinks {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final FileChannel files;
     private final Owner owner = new Owner();
-    private int ticks;
+    private long tickedAt = System.nanoTime();
+    private long pingedAt = tickedAt;
     private volatile boolean closing;
 
     private TcpPeerLinks(LinkOptions options) throws IOException {
@@ -77,7 +78,7 @@ public final class TcpPeerLinks implements PeerLinks {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         this.listening = bound.channel();
-        var _ = loop.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -147,6 +148,12 @@ public final class TcpPeerLinks implements PeerLinks {
     public boolean up(String name) {
         Peer peer = peers.get(name);
         return peer != null && peer.up();
+    }
+
+    @Override
+    public boolean quiet(String name) {
+        Peer peer = peers.get(name);
+        return peer != null && peer.quiet();
     }
 
     @Override
@@ -317,10 +324,12 @@ public final class TcpPeerLinks implements PeerLinks {
     }
 
     private void tick() {
-        ticks++;
         long now = System.nanoTime();
-        boolean ping = ticks % PING_TICKS == 0;
-        peers.values().forEach(peer -> guarded(() -> peer.tick(now, ping)));
+        long paused = Math.max(0, now - tickedAt - TimeUnit.MILLISECONDS.toNanos(2 * TICK_MILLIS));
+        boolean ping = now - pingedAt >= PING_NANOS;
+        tickedAt = now;
+        pingedAt = ping ? now : pingedAt;
+        peers.values().forEach(peer -> guarded(() -> peer.tick(now, paused, ping)));
     }
 
     private final class Owner implements LinkConnection.Owner {

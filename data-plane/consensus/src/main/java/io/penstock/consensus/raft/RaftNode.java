@@ -10,6 +10,7 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.election.Pauses;
 import io.penstock.consensus.raft.group.EngineSetup;
 import io.penstock.consensus.raft.group.GroupEndpoint;
 import io.penstock.consensus.raft.group.GroupRemoval;
@@ -38,9 +39,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -64,7 +65,9 @@ public final class RaftNode implements RaftEngine {
     private final GroupTable table;
     private final Map<String, RaftLog> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor control;
-    private final ExecutorService votes;
+    private final ExecutorService groupThreads;
+    private final ScheduledExecutorService watcher = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-watch").daemon().factory());
     private final FixedThreadsExecutorGroup appends;
     private final NodeContext context;
     private final GroupRemoval removal;
@@ -82,13 +85,13 @@ public final class RaftNode implements RaftEngine {
                 3, Thread.ofPlatform().name("raft-control-", 0).daemon().factory());
         control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         // The links still deliver requests after the engine has closed.
-        this.votes = new ThreadPoolExecutor(
-                2,
-                2,
+        this.groupThreads = new ThreadPoolExecutor(
                 0,
+                Integer.MAX_VALUE,
+                10,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().name("raft-votes-", 0).daemon().factory(),
+                new SynchronousQueue<>(),
+                Thread.ofPlatform().name("raft-group-", 0).daemon().factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
         this.appends = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(1, "raft-append", 8192, true);
         this.context = new NodeContext(
@@ -100,6 +103,8 @@ public final class RaftNode implements RaftEngine {
                 options.journal(),
                 options.links(),
                 control,
+                groupThreads,
+                new Pauses(System.nanoTime()),
                 appends,
                 new NodeContext.Timing(options.electionMillis(), options.spreadMillis(), options.begunNanos()),
                 new RaftMemory(Runtime.getRuntime().maxMemory()),
@@ -109,12 +114,12 @@ public final class RaftNode implements RaftEngine {
         this.removal = new GroupRemoval(context);
         removal.resume();
         NodeManager.getInstance().addAddress(endpoint());
-        options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::find, peer -> admitted.test(peer), votes));
-        options.links().serve(LeaderCheck.CHANNEL, request -> votes.execute(() -> answerCheck(request)));
-        options.links().serve(LostTail.CHANNEL, request -> votes.execute(() -> tellEnd(request)));
+        options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::find, peer -> admitted.test(peer)));
+        options.links().serve(LeaderCheck.CHANNEL, this::answerCheck);
+        options.links().serve(LostTail.CHANNEL, this::tellEnd);
         options.links().serveFiles(Rpc.FILES, this::openFile);
         options.links().addListener(new Links());
-        var _ = control.scheduleWithFixedDelay(this::watch, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = watcher.scheduleWithFixedDelay(this::watch, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
         var _ = appliedWriter.scheduleWithFixedDelay(
                 this::writeApplied, APPLIED_MILLIS, APPLIED_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -137,7 +142,7 @@ public final class RaftNode implements RaftEngine {
         if (log == null) {
             request.fail("the group is not open here");
         } else {
-            log.endpoint().tellLogEnd(request);
+            log.endpoint().blocking().execute(() -> log.endpoint().tellLogEnd(request));
         }
     }
 
@@ -146,7 +151,7 @@ public final class RaftNode implements RaftEngine {
         if (group == null) {
             request.fail("the group is not open here");
         } else {
-            group.answerCheck(request);
+            group.blocking().execute(() -> group.answerCheck(request));
         }
     }
 
@@ -277,7 +282,8 @@ public final class RaftNode implements RaftEngine {
         }
         NodeManager.getInstance().removeAddress(endpoint());
         control.shutdown();
-        votes.shutdown();
+        watcher.shutdown();
+        groupThreads.shutdown();
         try {
             appends.shutdownGracefully(2, TimeUnit.SECONDS);
         } catch (RuntimeException e) {
@@ -301,6 +307,7 @@ public final class RaftNode implements RaftEngine {
 
     /** Checks whether a group misses its leader. */
     private void watch() {
+        context.pauses().tick(System.nanoTime());
         for (RaftLog group : open.values()) {
             try {
                 group.endpoint().tick(System.nanoTime());

@@ -253,6 +253,33 @@ class TcpPeerLinksTest {
     }
 
     @Test
+    void aStalledPeerIsQuietAndDoesNotBlameTheOtherForItsStall() throws Exception {
+        TcpPeerLinks a = open(new LinkOptions("a", "C1", "127.0.0.1", 0, () -> "secret", 3_000, NEVER_MILLIS, 1 << 20));
+        TcpPeerLinks b = open(new LinkOptions("b", "C1", "127.0.0.1", 0, () -> "secret", 2_000, 2_000, 1 << 20));
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        b.serve("stall", request -> {
+            resumed.join();
+            request.reply(request.payload());
+        });
+        Events atA = listen(a);
+        call(a, b);
+        atA.expect("up b");
+
+        var stalled = a.request("b", "stall", new byte[1], PATIENCE).toCompletableFuture();
+        try {
+            atA.expect("silent b");
+            assertThat(a.quiet("b")).isTrue();
+        } finally {
+            resumed.complete(null);
+        }
+
+        assertThat(stalled).succeedsWithin(PATIENCE);
+        assertThat(a.request("b", "stall", new byte[1], PATIENCE)).succeedsWithin(PATIENCE);
+        assertThat(a.quiet("b")).isFalse();
+        assertThat(atA.seen).isEmpty();
+    }
+
+    @Test
     void tellsOfASilentPeerOnceUntilItIsHeardAgain() throws Exception {
         // Less than the time between two signs of life: silence comes and goes without anybody being away.
         TcpPeerLinks a = open(new LinkOptions("a", "C1", "127.0.0.1", 0, () -> "secret", 100, NEVER_MILLIS, 1 << 20));

@@ -233,7 +233,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         }
         writable = role == ReplicatedLog.Role.LEADER;
         switch (role) {
-            case LEADER -> lead(term);
+            case LEADER -> lead();
             case CANDIDATE -> {
                 if (replicated()) {
                     follow();
@@ -248,14 +248,11 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         context.flush();
     }
 
-    private void lead(long term) {
+    private void lead() {
         if (leading) {
             listener.proposalsLost();
         } else {
             leading = true;
-            if (replicated()) {
-                LOG.info("group {}: this node leads, term {}", name(), term);
-            }
             listener.startedLeading();
         }
         context.soon();

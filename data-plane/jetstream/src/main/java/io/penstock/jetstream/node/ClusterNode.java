@@ -348,7 +348,7 @@ public final class ClusterNode implements ClusterMember {
 
         @Override
         public void role(Role role, String leader) {
-            LOG.info("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
+            LOG.debug("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
             parts.balancer().leaderChanged();
             stores.checks().step();
             if (role == Role.LEADER) {

@@ -17,10 +17,32 @@ final class LogLogger extends LegacyAbstractLogger {
     private static final String RAFT = "com.alipay.sofa.jraft.";
 
     /**
-     * JRaft logs these as errors whenever a peer is away or a leader changes, as in every rolling restart. It recovers by
-     * itself, so they are warnings here.
+     * JRaft logs these as warnings or errors whenever a peer is away or a leader changes. It recovers by itself, and our
+     * own lines report links and elections, so they are debug lines here.
      */
-    private static final List<String> RAFT_WARNINGS = List.of(
+    private static final List<String> RAFT_ROUTINE = List.of(
+            "Node {} received invalid RequestVoteResponse",
+            "Node {} received stale RequestVoteResponse",
+            "Node {} received invalid PreVoteResponse",
+            "Node {} RequestVote to",
+            "Node {} PreVote to",
+            "Node {} channel init failed",
+            "Node {} raise term",
+            "Node {} can't do preVote",
+            "Node {} term {} doesn't do preVote",
+            "Node {} ignore PreVoteRequest",
+            "Node {} ignore stale",
+            "Node {} reject term_unmatched",
+            "Node {} is not in active state",
+            "Node {} steps down when alive nodes",
+            "Candidate node {} term {} steps down",
+            "Fail to issue RPC to",
+            "Heartbeat to peer {} failure",
+            "Replicator {} stops sending entries",
+            "Replicator {} id is null",
+            "ThreadId: {} already destroyed",
+            "Truncating storage to",
+            "Received entries of which the lastLog",
             "Fail to connect {}, remoting exception",
             "Fail to init sending channel to",
             "Fail to check replicator connection to",
@@ -72,6 +94,10 @@ final class LogLogger extends LegacyAbstractLogger {
     @Override
     protected void handleNormalizedLoggingCall(
             org.slf4j.event.Level level, Marker marker, String pattern, Object[] arguments, Throwable throwable) {
+        Level shown = isStoppedEngine(throwable) ? Level.DEBUG : levelOf(level, pattern);
+        if (shown == Level.DEBUG && !ServerLog.get().isEnabled(Level.DEBUG)) {
+            return;
+        }
         long repeated = ours || ScratchLines.onScratchThread() ? 0 : Repetitions.of(name, pattern, System.nanoTime());
         if (repeated < 0) {
             return;
@@ -80,7 +106,6 @@ final class LogLogger extends LegacyAbstractLogger {
         if (repeated > 0) {
             text += " (and " + repeated + " more like it)";
         }
-        Level shown = isStoppedEngine(throwable) ? Level.DEBUG : levelOf(level, pattern);
         ServerLog.get().write(shown, throwable == null ? text : text + describe(throwable));
     }
 
@@ -89,8 +114,8 @@ final class LogLogger extends LegacyAbstractLogger {
             case TRACE -> Level.TRACE;
             case DEBUG -> Level.DEBUG;
             case INFO -> ours ? Level.INFO : Level.DEBUG;
-            case WARN -> Level.WARN;
-            case ERROR -> isRaftWarning(pattern) ? Level.WARN : Level.ERROR;
+            case WARN -> isRaftRoutine(pattern) ? Level.DEBUG : Level.WARN;
+            case ERROR -> isRaftRoutine(pattern) ? Level.DEBUG : Level.ERROR;
         };
     }
 
@@ -101,10 +126,8 @@ final class LogLogger extends LegacyAbstractLogger {
                 && "Client service is uninitialized.".equals(throwable.getMessage());
     }
 
-    private boolean isRaftWarning(String pattern) {
-        return name.startsWith(RAFT)
-                && pattern != null
-                && RAFT_WARNINGS.stream().anyMatch(pattern::startsWith);
+    private boolean isRaftRoutine(String pattern) {
+        return name.startsWith(RAFT) && pattern != null && RAFT_ROUTINE.stream().anyMatch(pattern::startsWith);
     }
 
     /** The stack is for developers; an operator gets the causes. */

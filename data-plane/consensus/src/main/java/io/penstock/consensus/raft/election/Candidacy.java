@@ -2,7 +2,9 @@ package io.penstock.consensus.raft.election;
 
 import io.penstock.consensus.raft.election.Attempt.Cause;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -49,8 +51,16 @@ public final class Candidacy {
     /** Until then this replica may be bound by what its previous process promised a leader. */
     private final long inheritedUntil;
 
+    private final Pauses pauses;
+
+    /** The newest leader that was heard, its term, and when it was last heard. */
+    private String heard = "";
+
+    private long heardTerm = -1;
     private long heardAt;
-    private long tickedAt;
+
+    /** The term of the last pre-vote that each candidate was granted. */
+    private final Map<String, Long> grantedPreVotes = new HashMap<>();
 
     /** Until when an attempt, its own or another's, is left alone. */
     private long quietUntil;
@@ -68,18 +78,40 @@ public final class Candidacy {
      * @param processStart when this process started
      * @param hasPast whether an earlier process may have acknowledged a leader for this replica
      */
-    public Candidacy(String self, long electionNanos, long processStart, boolean hasPast, long now) {
+    public Candidacy(String self, long electionNanos, long processStart, boolean hasPast, Pauses pauses, long now) {
         this.self = self;
         this.electionNanos = electionNanos;
         this.inheritedUntil = hasPast ? processStart + electionNanos : now;
         this.heardAt = now;
-        this.tickedAt = now;
+        this.pauses = pauses;
         this.quietUntil = now;
     }
 
     /** An append or a heartbeat arrived. */
-    public synchronized void heardLeader(long now) {
-        heardAt = now;
+    public synchronized void heardLeader(String leader, long term, long now) {
+        if (term >= heardTerm || now - heardAt >= electionNanos) {
+            heard = leader;
+            heardTerm = term;
+            heardAt = now;
+        }
+    }
+
+    /** Whether the lease of the present term's leader may rest on this replica. */
+    public synchronized boolean boundToLeader(ElectionView view, long now) {
+        return heardTerm == view.term()
+                && now - heardAt < electionNanos
+                && view.reachable().contains(heard);
+    }
+
+    /** For how long a leader keeps its role without an answer from a majority. Its lease ends much earlier. */
+    public long stepDownNanos(long now) {
+        return pauses.extend(electionNanos * 7 / 2, now);
+    }
+
+    /** Whether an offer of leadership may have waited here for so long that the leader has given it up. */
+    public boolean offerMayBeStale(long now) {
+        long recently = electionNanos / 2;
+        return pauses.extend(recently, now) - recently > electionNanos / 2;
     }
 
     /** The process of a node has ended. If it led, the others stand in the order of their rank, without a pre-vote. */
@@ -93,21 +125,21 @@ public final class Candidacy {
     /**
      * Whether this replica must refuse a request, because each acknowledgement promises the leader that no other gets a vote
      * for an election timeout. A candidate that held a pre-vote is refused if the leader was heard since. A candidate that
-     * held none was told to stand by the leader, or knows that the leader is gone.
+     * held none was told to stand by the leader, or knows that the leader is gone. A leader refuses all pre-votes.
      */
     public synchronized boolean breaksPromise(ElectionView view, VoteRequest request, long now) {
         if (request.preVote()) {
             asked = request;
             askedAt = now;
-            return inheritsPromise(now);
+            return inheritsPromise(now) || view.leader().equals(self);
         }
-        return asked != null
+        boolean justAsked = asked != null
                 && asked.candidate().equals(request.candidate())
                 && asked.term() == request.term()
-                && now - askedAt < electionNanos
-                && now - heardAt < electionNanos
-                && !view.leader().equals(request.candidate())
-                && view.reachable().contains(view.leader());
+                && now - askedAt < electionNanos;
+        // A candidate may stall for any time between its pre-vote and its request.
+        boolean heldPreVote = justAsked || grantedPreVotes.getOrDefault(request.candidate(), -1L) == request.term();
+        return heldPreVote && boundToLeader(view, now) && !heard.equals(request.candidate());
     }
 
     /**
@@ -120,6 +152,9 @@ public final class Candidacy {
     public synchronized void answered(
             ElectionView view, VoteRequest request, boolean granted, long now, RandomGenerator random) {
         if (granted) {
+            if (request.preVote()) {
+                grantedPreVotes.put(request.candidate(), request.term());
+            }
             List<String> order = candidates(view, "");
             if (!request.preVote()) {
                 quietUntil = now + electionPause(random);
@@ -142,13 +177,8 @@ public final class Candidacy {
 
     /** The part of {@link #tick} that needs no view. While it returns false, the caller may skip the rest. */
     public synchronized boolean missesLeader(String leader, long now) {
-        if (now - tickedAt > electionNanos / MARGIN && now - heardAt > electionNanos) {
-            // This process was paused, so what the leader sent may still be unread.
-            heardAt = now - electionNanos;
-        }
-        tickedAt = now;
-        boolean missing =
-                leader.isEmpty() || (!leader.equals(self) && now - heardAt > electionNanos + electionNanos / MARGIN);
+        boolean missing = leader.isEmpty()
+                || (!leader.equals(self) && now - heardAt > pauses.extend(electionNanos + electionNanos / MARGIN, now));
         preVoteWanted &= missing;
         return missing;
     }
@@ -186,7 +216,7 @@ public final class Candidacy {
         boolean noNewLeader = view.leader().isEmpty() || view.leader().equals(attempt.node());
         boolean holds = switch (attempt.cause()) {
             case LEADER_GONE -> noNewLeader && !view.reachable().contains(attempt.node());
-            case PRE_VOTE_WON -> noNewLeader && now - quietUntil >= 0;
+            case PRE_VOTE_WON -> noNewLeader && now - quietUntil >= 0 && !boundToLeader(view, now);
         };
         if (!holds || view.term() != attempt.term() || !view.mayStand() || !view.running()) {
             return false;

@@ -1,33 +1,42 @@
 package io.penstock.consensus.raft.group;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.raft.election.Attempt;
 import io.penstock.consensus.raft.election.Candidacy;
 import io.penstock.consensus.raft.election.Candidacy.VoteRequest;
+import io.penstock.consensus.raft.election.ElectionCause;
 import io.penstock.consensus.raft.election.ElectionView;
+import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.election.PreVote;
 import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.consensus.raft.rpc.ElectionRules;
 import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.Rpc;
+import io.penstock.consensus.raft.rpc.SerialExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects a group's {@link Candidacy} to the clock, the peer links and SOFAJRaft. Any thread. */
-final class Elections {
+final class Elections implements ElectionRules {
     private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
     private static final Duration PRE_VOTE_TIMEOUT = Duration.ofMillis(500);
 
@@ -37,18 +46,25 @@ final class Elections {
     private final Supplier<String> leader;
     private final Candidacy candidacy;
     private final LostTail tail;
+    private final Lease lease;
+    private final Executor blocking;
+    private final ElectionCause cause = new ElectionCause();
+    private volatile long wonTerm;
     private volatile List<String> ranked = List.of();
 
-    Elections(NodeContext node, ReplicaState state, EngineHandle engine, Supplier<String> leader) {
+    Elections(NodeContext node, ReplicaState state, EngineHandle engine, Lease lease, Supplier<String> leader) {
         this.node = node;
         this.state = state;
         this.engine = engine;
         this.leader = leader;
+        this.lease = lease;
+        this.blocking = new SerialExecutor(node.groupThreads());
         this.candidacy = new Candidacy(
                 node.name(),
                 node.timing().electionNanos(),
                 node.timing().processStart(),
                 state.savedTerm() > 0,
+                node.pauses(),
                 System.nanoTime());
         this.tail = new LostTail(node, state, engine);
     }
@@ -65,12 +81,51 @@ final class Elections {
         ranked = List.copyOf(order);
     }
 
+    @Override
+    public Executor blocking() {
+        return blocking;
+    }
+
+    /** Only a follower's is extended: SOFAJRaft also derives its timers and a transfer's limit from this. */
+    @Override
+    public int electionMillis() {
+        return engine.isIn(State.STATE_FOLLOWER)
+                ? millis(node.pauses().extend(node.timing().electionNanos(), System.nanoTime()))
+                : node.timing().electionMillis();
+    }
+
+    @Override
+    public int stepDownMillis(int standard) {
+        boolean olderVoter = state.members().voters().stream()
+                .mapToInt(node.links()::version)
+                .anyMatch(version -> version > 0 && !ClusterFeature.WAITING_LEADERS.isSupportedBy(version));
+        return olderVoter ? standard : millis(candidacy.stepDownNanos(System.nanoTime()));
+    }
+
+    private static int millis(long nanos) {
+        return Math.clamp(nanos / 1_000_000, 0, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public boolean boundToLeader() {
+        return candidacy.boundToLeader(view(), System.nanoTime());
+    }
+
+    /** Whether this replica leads is the engine's word, because the group's loop may be behind. */
+    private String leader() {
+        if (engine.leads() || engine.isIn(State.STATE_TRANSFERRING)) {
+            return node.name();
+        }
+        String known = leader.get();
+        return known.equals(node.name()) ? "" : known;
+    }
+
     private ElectionView view() {
         Members members = state.members();
         Set<String> reachable = members.all();
         reachable.removeIf(member -> member.equals(node.name()) || !node.links().up(member));
         return new ElectionView(
-                leader.get(),
+                leader(),
                 state.savedTerm(),
                 state.votedFor(),
                 members.voters(),
@@ -80,12 +135,36 @@ final class Elections {
                 state.willStand());
     }
 
-    void heardLeader(long committed) {
-        candidacy.heardLeader(System.nanoTime());
-        state.heardLeader(committed);
+    void heardLeader(String peer, long term) {
+        candidacy.heardLeader(peer, term, System.nanoTime());
+        cause.heard(peer, term);
+    }
+
+    /** Whether this replica takes over from the leader of a term, which asks for that. */
+    boolean acceptsOffer(long term) {
+        if (candidacy.offerMayBeStale(System.nanoTime())) {
+            return false;
+        }
+        cause.offered(term);
+        return true;
+    }
+
+    /** SOFAJRaft reports the same term again after a transfer that failed. */
+    void won(long term) {
+        if (term != wonTerm) {
+            wonTerm = term;
+            LOG.info("group {}: this node leads, term {}, because {}", state.group(), term, cause.elected());
+        }
+    }
+
+    void steppedDown(Status status) {
+        if (status.getRaftError() == RaftError.ERAFTTIMEDOUT) {
+            LOG.warn("group {}: this node steps down, because no majority answers it", state.group());
+        }
     }
 
     void processGone(String gone) {
+        cause.processGone(gone);
         candidacy.processGone(view(), gone).ifPresent(this::plan);
     }
 
@@ -94,7 +173,7 @@ final class Elections {
         if (state.unsure() && engine.get() != null && tail.regained(now)) {
             state.regained();
         }
-        if (state.counts() && candidacy.missesLeader(leader.get(), now)) {
+        if (state.counts() && candidacy.missesLeader(leader(), now)) {
             candidacy.tick(view(), now, ThreadLocalRandom.current()).ifPresent(this::hold);
         }
     }
@@ -110,6 +189,9 @@ final class Elections {
                     .setGranted(false)
                     .build());
             return;
+        }
+        if (!request.preVote()) {
+            lease.sawTerm(request.term());
         }
         Message answer =
                 request.preVote() ? present.handlePreVoteRequest(vote) : present.handleRequestVoteRequest(vote);
@@ -137,7 +219,7 @@ final class Elections {
         try {
             if (Rpc.decode(answer) instanceof RequestVoteResponse response) {
                 switch (round.answered(response.getTerm(), response.getGranted())) {
-                    case PreVote.Behind behind -> node.later(0, () -> takeTerm(behind.term()));
+                    case PreVote.Behind behind -> blocking.execute(() -> takeTerm(behind.term()));
                     case PreVote.Won won -> plan(won.attempt());
                     case PreVote.Undecided _ -> {}
                 }
@@ -168,7 +250,7 @@ final class Elections {
     }
 
     private void plan(Attempt attempt) {
-        node.later(attempt.delayMillis(), () -> stand(attempt));
+        node.later(attempt.delayMillis(), () -> blocking.execute(() -> stand(attempt)));
     }
 
     private void stand(Attempt attempt) {
@@ -176,7 +258,7 @@ final class Elections {
         if (present == null || !candidacy.stands(view(), attempt, System.nanoTime(), ThreadLocalRandom.current())) {
             return;
         }
-        LOG.info("group {}: {}, standing for election", state.group(), attempt.reason());
+        LOG.debug("group {}: {}, standing for election", state.group(), attempt.reason());
         node.counters().earlyElections().increment();
         String self = PeerNames.peer(node.name()).toString();
         var _ = present.handleTimeoutNowRequest(

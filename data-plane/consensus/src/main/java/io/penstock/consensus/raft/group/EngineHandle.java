@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.Task;
 import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.raft.log.EntryCodec;
+import io.penstock.consensus.raft.rpc.AppendLane;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.consensus.raft.rpc.GroupOptions;
 import io.penstock.consensus.raft.rpc.LinkRpcClient;
@@ -18,7 +19,7 @@ final class EngineHandle {
 
     private final String group;
     private volatile GroupOptions options;
-    private volatile NodeImpl engine;
+    private volatile AppendLane.Engine engine;
     private volatile SnapshotProgress fetching;
 
     EngineHandle(String group) {
@@ -36,11 +37,11 @@ final class EngineHandle {
     }
 
     /** Null while no engine runs. */
-    NodeImpl get() {
+    AppendLane.Engine get() {
         return engine;
     }
 
-    void set(NodeImpl running) {
+    void set(AppendLane.Engine running) {
         engine = running;
     }
 
@@ -58,8 +59,12 @@ final class EngineHandle {
     }
 
     boolean leads() {
+        return isIn(State.STATE_LEADER);
+    }
+
+    boolean isIn(State state) {
         NodeImpl present = engine;
-        return present != null && present.getNodeState() == State.STATE_LEADER;
+        return present != null && present.getNodeState() == state;
     }
 
     long committedIndex() {

@@ -13,10 +13,12 @@ import io.penstock.consensus.Fitness;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.AppliedEntries;
+import io.penstock.consensus.raft.rpc.AppendLane;
 import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.TransferProbe;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /** The side of a group that its node drives: requests of other nodes, changes of links, and time. Any thread. */
@@ -30,6 +32,7 @@ public final class GroupEndpoint {
     private final ApplyQueue applyQueue;
     private final LeaderCheck leaderCheck;
     private final Resignation resignation;
+    private final AppendLane appends;
     private volatile boolean shut;
 
     /** Gets the term of each vote request, on the loop. */
@@ -46,6 +49,7 @@ public final class GroupEndpoint {
             ApplyQueue applyQueue,
             LeaderCheck leaderCheck,
             LongConsumer challenged) {
+        this.appends = new AppendLane(node.groupThreads());
         this.state = state;
         this.handle = handle;
         this.lease = lease;
@@ -56,6 +60,11 @@ public final class GroupEndpoint {
         this.leaderCheck = leaderCheck;
         this.resignation = new Resignation(node, state, handle, lease);
         this.challenged = challenged;
+    }
+
+    /** Runs the group's requests that may wait for its lock or the disk, in the order of their arrival. */
+    public Executor blocking() {
+        return elections.blocking();
     }
 
     /** Checks whether the leader is missing; one thread at a time. */
@@ -118,17 +127,26 @@ public final class GroupEndpoint {
     }
 
     /** Null while no engine runs, and after {@link #shut}. */
-    NodeImpl engine() {
+    AppendLane.Engine engine() {
         return shut ? null : handle.get();
     }
 
-    void append(NodeImpl engine, AppendEntriesRequest append, Replies replies) {
+    /** Does not wait. */
+    void append(AppendLane.Engine engine, AppendEntriesRequest append, Replies replies) {
         lease.sawTerm(append.getTerm());
-        elections.heardLeader(append.getCommittedIndex());
+        elections.heardLeader(replies.getRemoteAddress(), append.getTerm());
         resignation.heardLeader();
         if (refusedForDisk(append.getTerm(), replies)) {
             return;
         }
+        boolean syncs = append.getTerm() > state.savedTerm() || state.waiting();
+        if (!appends.offer(engine, syncs, () -> appendNow(engine, append, replies))) {
+            replies.sendError(RaftError.EBUSY, "group " + state.group() + " waits for its disk");
+        }
+    }
+
+    private void appendNow(NodeImpl engine, AppendEntriesRequest append, Replies replies) {
+        state.heardLeader(append.getCommittedIndex());
         if (append.getEntriesCount() > 0 && applyQueue.full()) {
             // The leader sends them again after a heartbeat interval.
             replies.sendError(RaftError.EBUSY, "group " + state.group() + " is behind in applying entries");
@@ -152,7 +170,7 @@ public final class GroupEndpoint {
     void timeoutNow(NodeImpl engine, TimeoutNowRequest now, Replies replies) {
         if (TransferProbe.isQuestion(now)) {
             replies.sendResponse(refusal(state.savedTerm()));
-        } else if (state.mayStand()) {
+        } else if (state.mayStand() && elections.acceptsOffer(now.getTerm())) {
             replies.sendIfAny(engine.handleTimeoutNowRequest(
                     now, new RpcRequestClosure(replies, TimeoutNowResponse.getDefaultInstance())));
         } else {

@@ -9,7 +9,9 @@ import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.DiskEvents;
 import io.penstock.consensus.raft.log.RetryingWriter;
 import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.consensus.raft.rpc.AppendLane;
 import io.penstock.consensus.raft.rpc.AppendWindow;
+import io.penstock.consensus.raft.rpc.ElectionRules;
 import io.penstock.consensus.raft.rpc.GroupOptions;
 import io.penstock.consensus.raft.rpc.TransferProbe;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,7 @@ final class GroupEngine {
     private final ReplicaState state;
     private final EngineHandle engine;
     private final Lease lease;
+    private final ElectionRules rules;
     private final Replication replication;
     private final StateMachine machine;
     private final Runnable diskFull;
@@ -42,6 +45,7 @@ final class GroupEngine {
             ReplicaState state,
             EngineHandle engine,
             Lease lease,
+            ElectionRules rules,
             Replication replication,
             StateMachine machine,
             Runnable diskFull) {
@@ -49,6 +53,7 @@ final class GroupEngine {
         this.state = state;
         this.engine = engine;
         this.lease = lease;
+        this.rules = rules;
         this.replication = replication;
         this.machine = machine;
         this.diskFull = diskFull;
@@ -68,6 +73,7 @@ final class GroupEngine {
         GroupOptions fresh = new GroupOptions(
                 node.links(),
                 lease,
+                rules,
                 window,
                 replication::stuck,
                 replication::acknowledged,
@@ -80,7 +86,7 @@ final class GroupEngine {
         fresh.setServiceFactory(state.services(disk));
         engine.options(fresh);
         EnginePool.use(engine.groupId());
-        NodeImpl made = new NodeImpl(engine.groupId(), PeerNames.peer(node.name()));
+        AppendLane.Engine made = new AppendLane.Engine(engine.groupId(), PeerNames.peer(node.name()));
         try {
             if (!made.init(fresh)) {
                 throw new IllegalStateException("the engine does not begin, see the log above");

@@ -43,10 +43,12 @@ final class GroupMachine extends StateMachineAdapter {
 
     private final Listener group;
     private final ApplyQueue delivery;
+    private final Elections elections;
 
-    GroupMachine(Listener group, ApplyQueue delivery) {
+    GroupMachine(Listener group, ApplyQueue delivery, Elections elections) {
         this.group = group;
         this.delivery = delivery;
+        this.elections = elections;
     }
 
     @Override
@@ -82,11 +84,13 @@ final class GroupMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStart(long term) {
+        elections.won(term);
         delivery.event(() -> group.leads(term));
     }
 
     @Override
     public void onLeaderStop(Status status) {
+        elections.steppedDown(status);
         delivery.event(() -> group.leadsNoMore(status));
     }
 

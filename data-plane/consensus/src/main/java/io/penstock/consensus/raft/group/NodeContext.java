@@ -2,12 +2,14 @@ package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.election.Pauses;
 import io.penstock.consensus.raft.log.AppliedEntries;
 import io.penstock.consensus.raft.log.GroupTable;
 import io.penstock.consensus.raft.log.SmallFile;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param name this node's name
  * @param directory holds the marks and the reserved votes
  * @param control threads that may wait for locks and disks
+ * @param groupThreads has a thread for every task, so that no group waits for another
  * @param retentionBytes see {@link LogRetention}
  * @param halt ends the process, for the reason given
  */
@@ -35,6 +38,8 @@ public record NodeContext(
         Journal journal,
         PeerLinks links,
         ScheduledExecutorService control,
+        Executor groupThreads,
+        Pauses pauses,
         FixedThreadsExecutorGroup appends,
         Timing timing,
         RaftMemory memory,

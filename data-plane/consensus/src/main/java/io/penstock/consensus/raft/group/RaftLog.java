@@ -82,10 +82,10 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         this.copies = new SnapshotTransfer(node, name, snapshots, handle);
         this.state = new ReplicaState(node, name, handle, copies::fetch, this::membersChanged);
         this.lease = new Lease(node.name(), state::members, node.timing().electionNanos());
-        this.elections = new Elections(node, state, handle, this::leader);
+        this.elections = new Elections(node, state, handle, lease, this::leader);
         this.replication = new Replication(node, state, handle, loop, this::idleLeader);
-        this.runner = new GroupEngine(
-                node, state, handle, lease, replication, new GroupMachine(this, delivery), this::yieldLeadership);
+        GroupMachine fsm = new GroupMachine(this, delivery, elections);
+        this.runner = new GroupEngine(node, state, handle, lease, elections, replication, fsm, this::yieldLeadership);
         this.divergence = new Divergence(this, state, runner, delivery);
         LeaderCheck check = new LeaderCheck(node, state, handle, () -> Reads.onLoop(this, loop), divergence::found);
         this.endpoint = new GroupEndpoint(

@@ -139,6 +139,11 @@ final class ReplicaState {
         save(row.waitingAbove(-1));
     }
 
+    /** Whether it waits to be added again; {@link #heardLeader} and {@link #counts} may then write to the disk. */
+    boolean waiting() {
+        return row.waiting();
+    }
+
     boolean remembersAll() {
         return row.memory() == GroupTable.Memory.VOTING;
     }

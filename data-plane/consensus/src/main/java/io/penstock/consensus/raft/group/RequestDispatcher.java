@@ -16,11 +16,9 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.rpc.AppendLane;
 import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.Rpc;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the requests of other nodes to the engines. Appends are taken on the link's thread: in order, and two changes
- * of thread less. Votes wait for the disk and installations for a copy: those have threads of their own.
+ * Brings the requests of other nodes to the engines. It runs on the links' thread, which carries all groups' heartbeats,
+ * so whatever may wait goes to a thread of its group.
  */
 public final class RequestDispatcher implements PeerLinks.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
@@ -37,17 +35,11 @@ public final class RequestDispatcher implements PeerLinks.Handler {
     /** The open groups by name; null for others. */
     private final Function<String, GroupEndpoint> groups;
 
-    private final Executor votes;
-
-    /** Offers of leadership by group, in the order they came: who offers it asks afterwards what became of it. */
-    private final Map<String, SerialExecutor> takeovers = new ConcurrentHashMap<>();
-
     private final Predicate<String> admitted;
 
-    public RequestDispatcher(Function<String, GroupEndpoint> groups, Predicate<String> admitted, Executor votes) {
+    public RequestDispatcher(Function<String, GroupEndpoint> groups, Predicate<String> admitted) {
         this.admitted = admitted;
         this.groups = groups;
-        this.votes = votes;
     }
 
     @Override
@@ -93,16 +85,11 @@ public final class RequestDispatcher implements PeerLinks.Handler {
             case AppendEntriesRequest append ->
                 deliver(append.getGroupId(), replies, (group, engine) -> group.append(engine, append, replies));
             case RequestVoteRequest vote ->
-                votes.execute(() ->
-                        deliver(vote.getGroupId(), replies, (group, engine) -> group.vote(engine, vote, replies)));
+                queue(vote.getGroupId(), replies, (group, engine) -> group.vote(engine, vote, replies));
             case TimeoutNowRequest now ->
-                takeovers
-                        .computeIfAbsent(now.getGroupId(), group -> new SerialExecutor(votes))
-                        .execute(() -> deliver(
-                                now.getGroupId(), replies, (group, engine) -> group.timeoutNow(engine, now, replies)));
+                queue(now.getGroupId(), replies, (group, engine) -> group.timeoutNow(engine, now, replies));
             case ReadIndexRequest read ->
-                votes.execute(
-                        () -> deliver(read.getGroupId(), replies, (group, engine) -> read(engine, read, replies)));
+                queue(read.getGroupId(), replies, (group, engine) -> read(engine, read, replies));
             case InstallSnapshotRequest install ->
                 Thread.ofVirtual()
                         .name("raft-install")
@@ -114,10 +101,15 @@ public final class RequestDispatcher implements PeerLinks.Handler {
         }
     }
 
+    /** Keeps the order of requests: a leader that offers its role asks afterwards what became of the offer. */
+    private void queue(String groupId, Replies replies, BiConsumer<GroupEndpoint, AppendLane.Engine> action) {
+        deliver(groupId, replies, (group, _) -> group.blocking().execute(() -> deliver(groupId, replies, action)));
+    }
+
     /** Runs the action on the group and its engine, or tells the sender that there is none. */
-    private void deliver(String groupId, Replies replies, BiConsumer<GroupEndpoint, NodeImpl> action) {
+    private void deliver(String groupId, Replies replies, BiConsumer<GroupEndpoint, AppendLane.Engine> action) {
         GroupEndpoint group = groups.apply(EngineHandle.groupOf(groupId));
-        NodeImpl engine = group == null ? null : group.engine();
+        AppendLane.Engine engine = group == null ? null : group.engine();
         if (engine == null) {
             replies.sendError(RaftError.ENOENT, "group " + groupId + " is not open here");
         } else {

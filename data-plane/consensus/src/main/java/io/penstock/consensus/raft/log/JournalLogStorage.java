@@ -43,6 +43,10 @@ public final class JournalLogStorage implements LogStorage {
                     options.getConfigurationManager().add(configuration(entry));
                     members.appended(entry);
                 }
+                if (index == last) {
+                    // Each heartbeat of an idle group asks for this entry's term.
+                    newest.add(EntryCodec.fromJournal(stored));
+                }
             }
         }
         return true;

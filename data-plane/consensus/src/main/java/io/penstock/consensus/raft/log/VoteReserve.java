@@ -34,7 +34,9 @@ public final class VoteReserve implements AutoCloseable {
     /** Guarded by this, as all below. */
     private long writes;
 
+    /** Also read without the lock, which a write holds while it syncs. */
     private volatile long term;
+
     private String votedFor = "";
 
     /** @throws StorageException when the file cannot be read or made */

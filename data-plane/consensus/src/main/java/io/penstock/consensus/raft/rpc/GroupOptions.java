@@ -19,11 +19,13 @@ public final class GroupOptions extends NodeOptions {
     private final BiFunction<String, TimeoutNowRequest, TransferProbe> offers;
     private final Predicate<String> learns;
     private final BooleanSupplier mayStand;
+    private final ElectionRules rules;
     private volatile LinkRpcClient client;
 
     public GroupOptions(
             PeerLinks links,
             Lease lease,
+            ElectionRules rules,
             AppendWindow window,
             Consumer<String> stuck,
             Consumer<String> acknowledged,
@@ -32,6 +34,7 @@ public final class GroupOptions extends NodeOptions {
             BooleanSupplier mayStand) {
         this.links = links;
         this.lease = lease;
+        this.rules = rules;
         this.window = window;
         setRaftOptions(window);
         this.stuck = stuck;
@@ -39,6 +42,21 @@ public final class GroupOptions extends NodeOptions {
         this.offers = offers;
         this.learns = learns;
         this.mayStand = mayStand;
+    }
+
+    @Override
+    public int getElectionTimeoutMs() {
+        return rules.electionMillis();
+    }
+
+    /** Decides only when a leader steps down: reads never use SOFAJRaft's lease. */
+    @Override
+    public int getLeaderLeaseTimeoutMs() {
+        return rules.stepDownMillis(super.getLeaderLeaseTimeoutMs());
+    }
+
+    ElectionRules rules() {
+        return rules;
     }
 
     PeerLinks links() {

@@ -50,7 +50,12 @@ public final class HeartbeatTimers extends DefaultRaftTimerFactory {
 
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-            return super.schedule(task, align(System.nanoTime(), unit.toNanos(delay)), TimeUnit.NANOSECONDS);
+            long nanos = unit.toNanos(delay);
+            // The longer timers, such as a transfer's, take a group's lock. Heartbeats must not wait behind them.
+            Runnable due = nanos > INTERVAL_NANOS
+                    ? () -> Thread.ofVirtual().name("raft-timeout").start(task)
+                    : task;
+            return super.schedule(due, align(System.nanoTime(), nanos), TimeUnit.NANOSECONDS);
         }
 
         /** Each group calls this when it stops, but the scheduler serves the whole process. */

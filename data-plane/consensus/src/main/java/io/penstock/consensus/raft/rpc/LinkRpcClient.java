@@ -110,6 +110,10 @@ public final class LinkRpcClient implements RpcClient {
             // The engine's own timers know nothing of what this replica may have forgotten.
             throw new RemotingException("this replica does not stand for election yet");
         }
+        if (request instanceof AppendEntriesRequest && links.quiet(node)) {
+            // If the link works one way only, heartbeats would keep the followers from electing another leader.
+            throw new RemotingException("nothing arrives from " + node);
+        }
         if (request instanceof InstallSnapshotRequest install) {
             followers
                     .computeIfAbsent(node, key -> new FollowerProgress())
@@ -127,6 +131,7 @@ public final class LinkRpcClient implements RpcClient {
         boolean catchingUp = append != null && committed - append.getPrevLogIndex() > MAX_ENTRIES_BEHIND;
         // An answer makes SOFAJRaft read the next entries. The links' thread takes it only if no disk is involved.
         Executor executor = append == null || catchingUp ? callback.executor() : Runnable::run;
+        boolean preVote = request instanceof RequestVoteRequest vote && vote.getPreVote();
         Call call = new Call(executor, callback.executor());
         Message message = append == null ? (Message) request : tell(node, append, sentAt);
         CompletionStage<byte[]> sent = send(node, message, Duration.ofMillis(timeoutMs));
@@ -134,7 +139,9 @@ public final class LinkRpcClient implements RpcClient {
         var _ = sent.whenComplete((answer, failure) -> {
             options.window().add(-dataBytes, catchingUp);
             run(call.executor(), () -> {
-                if (failure == null) {
+                if (preVote && options.rules().boundToLeader()) {
+                    callback.complete(null, new RemotingException("the leader is back"));
+                } else if (failure == null) {
                     answered(new Sent(node, term, sentAt, carries, counts, committed), answer, callback);
                 } else {
                     failed(node, failure, carries, callback);
@@ -218,6 +225,12 @@ public final class LinkRpcClient implements RpcClient {
             callback.complete(null, new RemotingException(e.toString()));
             return;
         }
+        if (message instanceof AppendEntriesResponse response && response.getTerm() > sent.term()) {
+            options.lease().sawTerm(response.getTerm());
+            // SOFAJRaft syncs the new term on the thread that brings it.
+            options.rules().blocking().execute(() -> callback.complete(response, null));
+            return;
+        }
         if (message instanceof AppendEntriesResponse response && Rpc.isLearned(answer) && !options.learns(node)) {
             learned(sent, response, callback);
             return;
@@ -227,8 +240,6 @@ public final class LinkRpcClient implements RpcClient {
             long now = System.nanoTime();
             if (response.getTerm() == sent.term()) {
                 options.lease().acknowledged(node, sent.term(), sent.sentAt(), now);
-            } else {
-                options.lease().sawTerm(response.getTerm());
             }
             long index = response.getSuccess() ? Math.max(carries, response.getLastLogIndex()) : 0;
             followers
@@ -248,9 +259,6 @@ public final class LinkRpcClient implements RpcClient {
      * and that it has it counts towards no majority, nor is it a sign of life that a lease rests on.
      */
     private void learned(Sent sent, AppendEntriesResponse response, InvokeCallback callback) {
-        if (response.getTerm() != sent.term()) {
-            options.lease().sawTerm(response.getTerm());
-        }
         if (response.getSuccess() && sent.counts()) {
             callback.complete(
                     null, new RemotingException(sent.node() + " has forgotten its votes and is to be taken in anew"));

@@ -1,4 +1,4 @@
-package io.penstock.consensus.raft.group;
+package io.penstock.consensus.raft.rpc;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs tasks one after the other, in the order they came, on the threads of another executor. Any thread. */
-final class SerialExecutor implements Executor {
+public final class SerialExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
 
     private final Executor threads;
@@ -16,7 +16,7 @@ final class SerialExecutor implements Executor {
 
     private boolean running;
 
-    SerialExecutor(Executor threads) {
+    public SerialExecutor(Executor threads) {
         this.threads = threads;
     }
 
@@ -30,6 +30,11 @@ final class SerialExecutor implements Executor {
             running = true;
         }
         threads.execute(this::run);
+    }
+
+    /** 0 when no task runs or waits. */
+    synchronized int backlog() {
+        return waiting.size() + (running ? 1 : 0);
     }
 
     private void run() {

@@ -3,6 +3,7 @@ package io.penstock.consensus.raft.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -81,9 +83,7 @@ class ElectionSimulationTest {
         }
 
         TestingVoter otherThan(TestingVoter one) {
-            List<TestingVoter> others = voters.values().stream()
-                    .filter(voter -> !voter.name.equals(one.name))
-                    .toList();
+            List<TestingVoter> others = allBut(one);
             return others.get(random.nextInt(others.size()));
         }
 
@@ -93,7 +93,7 @@ class ElectionSimulationTest {
             TestingVoter victim = leaders.isEmpty() || random.nextBoolean()
                     ? voters.get(ranked.get(random.nextInt(ranked.size())))
                     : leaders.getFirst();
-            switch (random.nextInt(9)) {
+            switch (random.nextInt(11)) {
                 case 0, 1 -> {
                     if (victim.running) {
                         victim.kill();
@@ -104,12 +104,38 @@ class ElectionSimulationTest {
                 case 4 -> victim.pause(random.nextInt(2_500));
                 case 5 -> network.cut(victim.name, otherThan(victim).name);
                 case 6 -> isolate(victim);
+                case 7 -> {
+                    int millis = random.nextInt(2_500);
+                    voters.values().stream()
+                            .filter(voter -> random.nextInt(4) > 0)
+                            .forEach(voter -> voter.pause(millis));
+                }
+                case 8 -> deafen(victim);
                 default -> network.heal();
             }
         }
 
         void isolate(TestingVoter victim) {
             ranked.stream().filter(name -> !name.equals(victim.name)).forEach(name -> network.cut(victim.name, name));
+        }
+
+        List<TestingVoter> allBut(TestingVoter one) {
+            return voters.values().stream()
+                    .filter(voter -> !voter.name.equals(one.name))
+                    .toList();
+        }
+
+        void deafen(TestingVoter victim) {
+            allBut(victim).forEach(other -> network.cutOneWay(other.name, victim.name));
+        }
+
+        void assertLeaderOutlastsPause(long millis, Function<TestingVoter, Collection<TestingVoter>> paused) {
+            TestingVoter leader = leaders().getFirst();
+            long term = leader.term;
+            paused.apply(leader).forEach(voter -> voter.pause(millis + random.nextInt(100)));
+            run(millis);
+            assertThat(settle()).isSameAs(leader);
+            assertThat(leader.term).isEqualTo(term);
         }
 
         List<String> playFaults() {
@@ -157,6 +183,29 @@ class ElectionSimulationTest {
             group.run(10_000);
             assertThat(group.settle()).isSameAs(leader);
             assertThat(leader.term).isEqualTo(term);
+        });
+    }
+
+    @Test
+    void aLeaderOutlastsThreeSecondsWithoutFollowers() {
+        eachSeed(group -> group.assertLeaderOutlastsPause(3_000, group::allBut));
+    }
+
+    @Test
+    void aLongPauseOfAllOrOfOneFollowerCausesNoElection() {
+        eachSeed(group -> {
+            group.assertLeaderOutlastsPause(20_000, leader -> group.voters.values());
+            group.assertLeaderOutlastsPause(20_000, leader -> List.of(group.otherThan(leader)));
+        });
+    }
+
+    @Test
+    void aLeaderThatHearsNobodyIsReplacedBeforeItStepsDown() {
+        eachSeed(group -> {
+            TestingVoter leader = group.leaders().getFirst();
+            group.deafen(leader);
+            group.run(3_600);
+            assertThat(group.leaders()).hasSize(1).doesNotContain(leader);
         });
     }
 

@@ -19,7 +19,7 @@ final class TestingNetwork {
     private final Random random;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::order));
-    private final Set<Set<String>> cut = new HashSet<>();
+    private final Set<List<String>> cut = new HashSet<>();
     private final Map<String, Long> lastArrival = new HashMap<>();
     private long now;
     private long order;
@@ -62,13 +62,18 @@ final class TestingNetwork {
         }
     }
 
-    boolean isCut(String one, String other) {
-        return cut.contains(Set.of(one, other));
+    boolean isCut(String from, String to) {
+        return cut.contains(List.of(from, to));
     }
 
     void cut(String one, String other) {
-        note("cut " + one + "-" + other);
-        cut.add(Set.of(one, other));
+        cutOneWay(one, other);
+        cutOneWay(other, one);
+    }
+
+    void cutOneWay(String from, String to) {
+        note("cut " + from + ">" + to);
+        cut.add(List.of(from, to));
     }
 
     void heal() {

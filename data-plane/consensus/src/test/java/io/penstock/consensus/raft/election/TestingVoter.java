@@ -19,7 +19,8 @@ import java.util.TreeSet;
 final class TestingVoter {
     static final long ELECTION_NANOS = 1_200 * MILLI;
     private static final long TICK_NANOS = 50 * MILLI;
-    private static final long LINK_SILENCE_NANOS = 3_000 * MILLI;
+    private static final long LINK_SILENCE_NANOS = 4_500 * MILLI;
+    private static final long LINK_QUIET_NANOS = 1_000 * MILLI;
 
     /** The last entry of a log. */
     record LogEnd(long term, long index) {
@@ -45,6 +46,7 @@ final class TestingVoter {
     private long pausedUntil;
     private Candidacy candidacy;
     private Lease lease;
+    private Pauses pauses;
     private String leader = "";
     private long leaderHeardAt;
     private final Set<String> links = new TreeSet<>();
@@ -79,7 +81,8 @@ final class TestingVoter {
         pausedUntil = now;
         forgetLeader();
         links.clear();
-        candidacy = new Candidacy(name, ELECTION_NANOS, now, term > 0, now);
+        pauses = new Pauses(now);
+        candidacy = new Candidacy(name, ELECTION_NANOS, now, term > 0, pauses, now);
         Members members = new Members(voters.keySet(), Set.of(), List.of(voters.keySet()));
         lease = new Lease(name, () -> members, ELECTION_NANOS);
         later(random.nextLong(TICK_NANOS), this::tick);
@@ -136,17 +139,19 @@ final class TestingVoter {
 
     private void tick() {
         long now = network.now();
+        pauses.tick(now);
         for (TestingVoter other : others()) {
-            if (other.running && other.pausedUntil <= now && !network.isCut(name, other.name)) {
+            if (other.running && other.pausedUntil <= now && !network.isCut(other.name, name)) {
                 links.add(other.name);
                 linkSeenAt.put(other.name, now);
-            } else if (links.contains(other.name) && now - linkSeenAt.get(other.name) > LINK_SILENCE_NANOS) {
+            } else if (links.contains(other.name)
+                    && now - linkSeenAt.get(other.name) > pauses.extend(LINK_SILENCE_NANOS, now)) {
                 linkDown(other.name);
             }
         }
         if (leader.equals(name)) {
             lead(now);
-        } else if (!leader.isEmpty() && now - leaderHeardAt > 2 * ELECTION_NANOS) {
+        } else if (!leader.isEmpty() && now - leaderHeardAt > pauses.extend(2 * ELECTION_NANOS, now)) {
             forgetLeader();
         }
         candidacy.tick(view(), now, random).ifPresent(this::hold);
@@ -237,8 +242,9 @@ final class TestingVoter {
         }
         boolean granted = request.term() >= term && candidateLog.covers(log);
         if (request.preVote()) {
-            granted &= leader.isEmpty() || now - leaderHeardAt >= ELECTION_NANOS;
+            granted &= leader.isEmpty() || now - leaderHeardAt >= pauses.extend(ELECTION_NANOS, now);
         } else {
+            lease.sawTerm(request.term());
             sawTerm(request.term());
             granted &= votedFor.isEmpty() || votedFor.equals(request.candidate());
             if (granted) {
@@ -251,9 +257,9 @@ final class TestingVoter {
         return granted;
     }
 
-    /** Sends an append or a heartbeat to each follower; steps down when no majority has answered for a timeout. */
+    /** Sends an append or a heartbeat to each follower; steps down when no majority has answered for too long. */
     private void lead(long now) {
-        if (now - leaderHeardAt > ELECTION_NANOS) {
+        if (now - leaderHeardAt > candidacy.stepDownNanos(now)) {
             forgetLeader();
             return;
         }
@@ -261,6 +267,9 @@ final class TestingVoter {
         long sentTerm = term;
         LogEnd sent = log;
         for (String peer : links) {
+            if (now - linkSeenAt.get(peer) > pauses.extend(LINK_QUIET_NANOS, now)) {
+                continue;
+            }
             TestingVoter follower = voters.get(peer);
             send(follower, () -> {
                 long answer = follower.append(name, sentTerm, sent);
@@ -271,7 +280,7 @@ final class TestingVoter {
 
     private long append(String from, long leaderTerm, LogEnd leaderLog) {
         lease.sawTerm(leaderTerm);
-        candidacy.heardLeader(network.now());
+        candidacy.heardLeader(from, leaderTerm, network.now());
         if (leaderTerm >= term) {
             sawTerm(leaderTerm);
             forgetLeader();

@@ -1,0 +1,54 @@
+package io.penstock.consensus.raft.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.consensus.raft.election.Candidacy.VoteRequest;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class CandidacyTest {
+    private static final long SECOND = 1_000_000_000;
+
+    /** Voter c in term 1, whose loop knows of no leader. */
+    private static final ElectionView VIEW =
+            new ElectionView("", 1, "", Set.of("a", "b", "c"), List.of(), Set.of("a", "b"), true, true);
+
+    private final Pauses pauses = new Pauses(0);
+    private final Candidacy voter = new Candidacy("c", SECOND, 0, false, pauses, 0);
+    private final Random random = new Random(1);
+
+    @Test
+    void refusesACandidateThatStalledAfterItsPreVoteWhileTheLeaderReturned() {
+        voter.answered(VIEW, new VoteRequest("b", 2, true), true, 2 * SECOND, random);
+        voter.heardLeader("a", 1, 9 * SECOND);
+
+        assertThat(voter.breaksPromise(VIEW, new VoteRequest("b", 2, false), 9 * SECOND))
+                .isTrue();
+        assertThat(voter.breaksPromise(VIEW, new VoteRequest("b", 2, false), 10 * SECOND))
+                .isFalse();
+    }
+
+    @Test
+    void doesNotStandOnAPreVoteOnceTheLeaderIsBack() {
+        Attempt won = new Attempt(Attempt.Cause.PRE_VOTE_WON, "a", 1, 0);
+        voter.heardLeader("a", 1, 2 * SECOND);
+
+        assertThat(voter.stands(VIEW, won, 2 * SECOND, random)).isFalse();
+        assertThat(voter.stands(VIEW, won, 3 * SECOND, random)).isTrue();
+    }
+
+    @Test
+    void itsOwnPauseIsNotTheLeadersSilenceAndMakesAnOfferStale() {
+        assertThat(voter.missesLeader("a", 60 * SECOND)).isFalse();
+        assertThat(voter.offerMayBeStale(60 * SECOND)).isTrue();
+
+        for (long now = 60 * SECOND; now < 62 * SECOND; now += SECOND / 10) {
+            pauses.tick(now);
+        }
+
+        assertThat(voter.missesLeader("a", 62 * SECOND)).isTrue();
+        assertThat(voter.offerMayBeStale(62 * SECOND)).isFalse();
+    }
+}
