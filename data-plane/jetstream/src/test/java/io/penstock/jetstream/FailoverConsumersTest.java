@@ -40,8 +40,10 @@ class FailoverConsumersTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
-    @Test
-    void copiesFollowChangesAndAnIdleMirrorWritesNothing() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copiesFollowChangesAndAnIdleMirrorWritesNothing(boolean olderOrigin) {
+        regions.gateways.olderOrigins = olderOrigin;
         mirrored("S", "");
         east.consumer("M", "own", "'description':'mine'");
         west.consumer("S", "own", "");
@@ -60,9 +62,9 @@ class FailoverConsumersTest extends TestingFailover {
         assertThat(description(east.api("CONSUMER.CREATE.M.c", "{'stream_name':'M','config':{'durable_name':'c'}}")))
                 .contains("is a copy");
 
-        long index = eastRegion.log.appliedIndex();
-        settle();
         west.ok("CONSUMER.DELETE.S.own", "");
+        settle();
+        long index = eastRegion.log.appliedIndex();
         settle();
         assertThat(eastRegion.log.appliedIndex()).isEqualTo(index);
 
@@ -78,6 +80,7 @@ class FailoverConsumersTest extends TestingFailover {
 
     @Test
     void copiesSeveralPagesAndShowsWhatALimitRefuses() {
+        regions.gateways.olderOrigins = true;
         west.stream("S", "");
         for (int i = 100; i < 240; i++) {
             west.consumer("S", "c" + i, "");
@@ -93,6 +96,7 @@ class FailoverConsumersTest extends TestingFailover {
 
     @Test
     void aPositionStopsAtTheMirrorsEndAndALateAckHitsNoOtherMessage() {
+        regions.gateways.olderOrigins = true;
         west.stream("S", "'subjects':['s.>']");
         east.stream("M", mirrorOf("S") + ",'max_msg_size':5");
         west.consumer("S", "c", "");
@@ -223,6 +227,7 @@ class FailoverConsumersTest extends TestingFailover {
 
     @Test
     void aBucketKeepsAValueUntilTheMirrorHasItsSuccessor() {
+        regions.gateways.olderOrigins = true;
         west.stream("KV_b", "'subjects':['s.>'],'max_msgs_per_subject':1");
         east.stream("M", mirrorOf("KV_b") + ",'max_msg_size':5");
         publish(west, 1, 1);
@@ -234,6 +239,7 @@ class FailoverConsumersTest extends TestingFailover {
 
     @Test
     void aFullMirrorOfAnObjectBucketGetsRoomFromDeletedObjects() {
+        regions.gateways.olderOrigins = true;
         west.stream("OBJ_b", "'subjects':['s.>']");
         east.stream("M", mirrorOf("OBJ_b") + ",'max_msgs':3,'discard':'new'");
         west.json("s.kept", "x");

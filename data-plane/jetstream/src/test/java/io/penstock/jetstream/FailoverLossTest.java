@@ -18,6 +18,7 @@ class FailoverLossTest extends TestingFailover {
 
     /** M gets only the first of two messages. */
     private void lagging(String origin, String more) {
+        regions.gateways.olderOrigins = true;
         west.stream(origin, "'subjects':['s.>']" + more);
         west.consumer(origin, "c", "");
         east.stream("M", mirrorOf(origin) + ",'max_msg_size':5");
@@ -99,6 +100,7 @@ class FailoverLossTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(ints = {0, 60})
     void workOnAQueueThatWasCreatedAgainDoesNotFinishTheEarlierJobs(int secondsAhead) {
+        regions.gateways.olderOrigins = true;
         eastRegion.loops.skew = secondsAhead * SECOND;
         mirrored("S", QUEUE);
         west.consumer("S", "c", "");
@@ -109,8 +111,10 @@ class FailoverLossTest extends TestingFailover {
         assertEarlierJobsSurvive();
     }
 
-    @Test
-    void aQueueInMemoryThatRestartsDoesNotEmptyItsMirror() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueueInMemoryThatRestartsDoesNotEmptyItsMirror(boolean olderOrigin) {
+        regions.gateways.olderOrigins = olderOrigin;
         mirrored("S", QUEUE + ",'storage':'memory'");
         west.consumer("S", "c", "");
         publish(west, 1, 2);
@@ -121,8 +125,10 @@ class FailoverLossTest extends TestingFailover {
         assertEarlierJobsSurvive();
     }
 
-    @Test
-    void aMirrorDoesNotInheritTheDeletionOfItsOrigin() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorDoesNotInheritTheDeletionOfItsOrigin(boolean olderOrigin) {
+        regions.gateways.olderOrigins = olderOrigin;
         mirrored("S", "");
         west.consumer("S", "c", "");
         publish(west, 1, 1);
@@ -132,8 +138,10 @@ class FailoverLossTest extends TestingFailover {
                 config("S", "'subjects':['$PENSTOCK.deleted.S'],'metadata':{'penstock.suspended':'true'}"));
         west.ok("CONSUMER.PAUSE.S.c", "{'pause_until':'2099-01-01T00:00:00Z'}");
         settle();
-        assertThat(description(east.api("STREAM.PROMOTE.M", ""))).contains("name the subjects");
-        east.ok("STREAM.PROMOTE.M", "{'subjects':['s.>']}");
+        if (olderOrigin) {
+            assertThat(description(east.api("STREAM.PROMOTE.M", ""))).contains("name the subjects");
+        }
+        east.ok("STREAM.PROMOTE.M", olderOrigin ? "{'subjects':['s.>']}" : "");
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
@@ -145,6 +153,6 @@ class FailoverLossTest extends TestingFailover {
         String error = east.info("M").at("/failover/error").asText();
         failOver();
         assertThat(work(east, "S.c", 9)).containsExactly("1", "2");
-        assertThat(error).contains("jobs that its present origin");
+        assertThat(error).contains(regions.gateways.olderOrigins ? "jobs that its present origin" : "created again");
     }
 }

@@ -126,13 +126,17 @@ class OptionalStateTest {
         TestingRegions.Region west = regions.get(1);
         west.a.stream("S", config(kind));
         byte[] sent = fill(kind, machine(west, "S"));
-        east.a.stream("M", "'mirror':{'name':'S'}");
+        east.a.stream("M", TestingFailover.mirrorOf("S"));
         regions.run(2 * SECOND);
         regions.cut(west);
         east.a.ok("STREAM.PROMOTE.M", "");
 
         assertThat(east.a.messages("M")).isEqualTo(west.a.messages("S"));
-        assertArrived(kind, Transfer.FAILOVER, sent, machine(east, "M"));
+        if (kind == StateKind.STANDBY) {
+            assertThat(encoded(kind, machine(east, "M"))).as("it has its own").isNotEqualTo(sent);
+        } else {
+            assertArrived(kind, Transfer.FAILOVER, sent, machine(east, "M"));
+        }
     }
 
     private static StreamMachine machine(TestingRegions.Region region, String name) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import io.penstock.jetstream.state.StreamMachine;
 import java.util.List;
 
 /** Three regions. The origin is in the west, and its failover mirror M in the east. */
@@ -66,5 +67,15 @@ abstract class TestingFailover {
 
     List<String> consumers(String stream) {
         return texts(east.ok("CONSUMER.NAMES." + stream, "").get("consumers"));
+    }
+
+    static StreamMachine machine(Region region, String stream) {
+        return region.hosts.all().getFirst().account("A").stream(stream).machine();
+    }
+
+    static List<String> payloads(Region region, String stream) {
+        return Stored.messages(machine(region, stream).store()).stream()
+                .map(Stored::payload)
+                .toList();
     }
 }

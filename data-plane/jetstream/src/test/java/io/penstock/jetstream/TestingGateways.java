@@ -7,6 +7,7 @@ import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.region.RegionSubjects;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,18 @@ final class TestingGateways {
 
     /** Whether the system account's messages are dropped, so that regions do not learn of each other's streams. */
     boolean systemSilent;
+
+    /** Whether origins do not know the question for cuts, as in release 0.4.0. */
+    boolean olderOrigins;
+
+    /** The streams that hear nothing from their standbys. */
+    final Set<String> deaf = new HashSet<>();
+
+    /** Delays each message by its size. */
+    long nanosPerByte;
+
+    /** The payloads of account A that went from one region to another. */
+    long carriedBytes;
 
     private final GroupLoop loop;
     private final List<Sub> subs = new ArrayList<>();
@@ -118,6 +131,13 @@ final class TestingGateways {
 
         @Override
         public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+            String asked = LetterCalls.streamAskedBy(subject, reply);
+            if (asked != null && payload.length > 2 && payload[0] == 'F') {
+                if (deaf.contains(asked)) {
+                    return true;
+                }
+                payload[2] = olderOrigins && payload[2] == 'G' ? (byte) '?' : payload[2];
+            }
             Set<String> queues = new HashSet<>();
             List<Sub> receivers = matching(route);
             TestingMessage message = new TestingMessage(
@@ -131,7 +151,8 @@ final class TestingGateways {
                 } else if (!silent.contains(region)
                         && !silent.contains(sub.region)
                         && !(systemSilent && account.equals("SYS"))) {
-                    loop.schedule(LATENCY, () -> {
+                    carriedBytes += account.equals("A") ? payload.length : 0;
+                    loop.schedule(LATENCY + nanosPerByte * payload.length, () -> {
                         if (subs.contains(sub) && connected(region, sub.region)) {
                             sub.handler.onMessage(message);
                         }

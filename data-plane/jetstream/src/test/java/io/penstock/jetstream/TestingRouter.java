@@ -1,6 +1,8 @@
 package io.penstock.jetstream;
 
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +18,13 @@ final class TestingRouter {
 
     /** What went to the system account, each with the end of its subject. */
     final List<TestingNode.Message> systemEvents = new ArrayList<>();
+
+    /** Sees each message in the turn that sends it, and may lose it. */
+    interface Link {
+        boolean carries(String node, String subject, byte[] payload);
+    }
+
+    Link link = (_, _, _) -> true;
 
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
@@ -108,6 +117,9 @@ final class TestingRouter {
 
         @Override
         public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+            if (!link.carries(node, subject, payload)) {
+                return true;
+            }
             boolean any = false;
             Set<String> queues = new HashSet<>();
             List<Sub> candidates = new ArrayList<>(subs);

@@ -4,6 +4,7 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoreFactory;
+import io.penstock.storage.StoreFactory.StoredStream;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
@@ -146,6 +147,11 @@ final class TestingStoreFactory implements StoreFactory {
         @Override
         public FrozenMessages freeze() {
             return store.freeze();
+        }
+
+        @Override
+        public FrozenMessages freeze(long from, long to) {
+            return store.freeze(from, to);
         }
 
         @Override

@@ -326,12 +326,10 @@ public interface StreamStore extends AutoCloseable {
     FrozenMessages freeze();
 
     /**
-     * The same for a range of a file store, both ends included. Archived messages are read from their objects. The state
+     * The same for a range, both ends included. Archived messages are read from their objects. The state
      * has the range's ends, messages and bytes only.
      */
-    default FrozenMessages freeze(long fromSequence, long toSequence) {
-        throw new UnsupportedOperationException("only a file store freezes a range");
-    }
+    FrozenMessages freeze(long fromSequence, long toSequence);
 
     /** Whether a result of {@link #freeze()} is open. It may read any object that the stream had at that time. */
     default boolean isFrozen() {

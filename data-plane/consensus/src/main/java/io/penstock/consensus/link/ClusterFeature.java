@@ -68,6 +68,8 @@ public enum ClusterFeature {
     HOLD_ACKS(11),
     /** An origin records to which standby it hands over, and that standby's region completes the promotion. */
     HANDOVER(12),
+    /** Standbys take cuts of their origins' state. */
+    CUTS(12),
     /** A voter keeps its promise to a leader that returns during an election, so leaders may wait out a stall. */
     WAITING_LEADERS(12);
 

@@ -137,12 +137,18 @@ public final class LedConsumers implements StreamEvents {
         return consumer != null && standby.covers(consumer);
     }
 
-    /** Whether a durable consumer has progress that the log does not keep. */
-    public boolean anyUntrackedDurable() {
-        boolean[] any = {false};
-        active.forEach(leader -> any[0] |=
-                !machine.tracks(leader.live()) && !leader.config().durableName().isEmpty());
-        return any[0];
+    /** Copies the durable consumers whose progress the log does not keep, with deadlines by the log's clock. */
+    public List<ConsumerState> untrackedDurables() {
+        List<ConsumerState> copies = new ArrayList<>(0);
+        active.forEach(leader -> {
+            if (!machine.tracks(leader.live()) && !leader.config().durableName().isEmpty()) {
+                copies.add(leader.live().copy());
+                copies.getLast()
+                        .pending()
+                        .shiftDeadlines(context.loop().now() - context.loop().steady());
+            }
+        });
+        return copies;
     }
 
     /** Goes back to what the log has: what ran ahead of it did not get there. */

@@ -44,11 +44,17 @@ final class ConsumerCopier {
     }
 
     void describe(ObjectNode info) {
+        describe(info, copies, failures);
+    }
+
+    static void describe(ObjectNode info, long copies, Map<String, String> failures) {
         info.put("consumers", copies);
-        failures.forEach((name, error) -> info.withArrayProperty("failed")
-                .addObject()
-                .put("consumer", name)
-                .put("error", error));
+        failures.entrySet().stream()
+                .limit(MAX_SHOWN_FAILURES)
+                .forEach(failure -> info.withArrayProperty("failed")
+                        .addObject()
+                        .put("consumer", failure.getKey())
+                        .put("error", failure.getValue()));
     }
 
     void copy(Round round, OriginState origin, Runnable done) {
@@ -192,7 +198,7 @@ final class ConsumerCopier {
 
         private ApiError refusal(ConsumerState own, ConsumerCopy copy) {
             if (own != null && own.origin() == null) {
-                return JsError.CONSUMER_CREATE.of("the mirror has a consumer of its own with this name");
+                return JsError.CONSUMER_CREATE.of(ConsumerCopy.NAME_TAKEN);
             }
             if (own == null
                     && ConsumerRules.counts(copy.config())

@@ -5,50 +5,64 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
-import io.penstock.jetstream.loop.Countdown;
-import io.penstock.jetstream.state.FailoverRecord;
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.sourcing.MirrorFeed;
+import io.penstock.jetstream.sourcing.Progress;
+import io.penstock.jetstream.sourcing.SourceLinks;
+import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.source.Source;
-import io.penstock.jetstream.state.source.SourcePosition;
-import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.jetstream.state.cut.CutConfig;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.source.StreamRole;
-import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** The leader of a failover mirror: it starts a {@link Round} each second, until the mirror is promoted. Owned by the loop. */
-public final class FailoverMirror implements StreamFeature {
+/** The leader of a standby. It runs one {@link Round} after another until the standby is promoted. Owned by the loop. */
+public final class FailoverMirror implements MirrorFeed {
+    /** From the start of a round to the next, after a failure and for an older origin. */
     private static final long PERIOD_NANOS = 1_000_000_000L;
-    private static final String UNKNOWN_JOBS =
-            "consumers are not copied, because the mirror has jobs that its present origin"
-                    + " may never have had: promote the mirror, or save those jobs and create it again";
+
+    private static final int MAX_WAITING = 1_024;
 
     private final StreamLeader stream;
     private final StreamMachine machine;
+    private final StandbyState state;
+    private final GroupLoop loop;
     private final LetterCalls calls;
-    private final ConsumerCopier consumers;
-    private final Removals removals;
+    private final OlderOrigin older;
+    private final CutTaker cuts;
 
-    /** Null while it is stopped. */
+    /** Who waits for the present round, and for the next. Each gets the error, which is empty after a success. */
+    private final List<Consumer<String>> served = new ArrayList<>(0);
+
+    private final List<Consumer<String>> waiting = new ArrayList<>(0);
+    private Urgency urgency = Urgency.NONE;
+
+    /** While it runs, exactly one of these two is set. */
     private GroupLoop.Timer timer;
 
-    /** Null between rounds. */
     private Round round;
 
-    /** The origin's leader whose source positions the mirror has. */
-    private long knownLeader;
+    /** Whether the mirror's own link copies the messages, because there are no cuts. */
+    private boolean linked;
 
-    private long copiedAt;
-    private String error;
+    private Stall failure;
 
     public FailoverMirror(StreamLeader stream) {
         this.stream = stream;
         this.machine = stream.machine();
+        this.state = machine.features().standby();
+        this.loop = stream.group().loop();
         this.calls = new LetterCalls(stream.account());
-        this.consumers = new ConsumerCopier(stream);
-        this.removals = new Removals(stream);
+        this.older = new OlderOrigin(stream);
+        this.cuts = new CutTaker(stream);
+        // A plain mirror that becomes a standby has its link already.
+        this.linked = stream.feature(SourceLinks.class) != null;
     }
 
     @Override
@@ -58,100 +72,190 @@ public final class FailoverMirror implements StreamFeature {
 
     @Override
     public void reconfigured() {
-        StreamConfig config = machine.config();
-        if (!StreamRole.of(config).isStandby() || config.sealed() || MetadataFlag.SUSPENDED.isSet(config)) {
+        if (!copies()) {
             stop();
-        } else if (timer == null) {
-            timer = stream.group().loop().schedule(0, this::tick);
+        } else if (!isRunning()) {
+            beginAfter(0);
         }
+    }
+
+    private boolean copies() {
+        StreamConfig config = machine.config();
+        return StreamRole.of(config).isStandby() && !config.sealed() && !MetadataFlag.SUSPENDED.isSet(config);
+    }
+
+    private boolean isRunning() {
+        return timer != null || round != null;
     }
 
     @Override
     public void stop() {
+        cancel();
+        calls.close();
+        served.addAll(waiting);
+        waiting.clear();
+        tell("the mirror has stopped copying on this node");
+    }
+
+    private void cancel() {
         if (timer != null) {
             timer.cancel();
             timer = null;
         }
-        cancelRound();
-        calls.close();
-    }
-
-    private void cancelRound() {
         if (round != null) {
             round.cancel();
             round = null;
         }
     }
 
-    /** Fills the object {@code failover} of the stream's info. */
-    public void describe(ObjectNode info) {
-        consumers.describe(info);
-        if (copiedAt > 0) {
-            info.put("copied_at", GoTime.format(copiedAt));
+    private void beginAfter(long nanos) {
+        cancel();
+        timer = loop.schedule(Math.max(0, nanos), this::begin);
+    }
+
+    private void begin() {
+        timer = null;
+        if (!stream.group().sure() || !stream.group().supports(ClusterFeature.FAILOVER)) {
+            beginAfter(PERIOD_NANOS / 4);
+            return;
         }
-        if (error != null) {
-            info.put("error", error);
+        Urgency asked = urgency;
+        urgency = Urgency.NONE;
+        served.addAll(waiting);
+        waiting.clear();
+        long began = loop.steady();
+        Round current = new Round(stream, calls, outcome -> ended(outcome, loop.steady() - began));
+        round = current;
+        if (state.takesCuts()) {
+            current.run(() -> takeCut(current, asked));
+        } else if (stream.group().supports(ClusterFeature.CUTS)) {
+            current.call(
+                    current.origin(),
+                    FailoverService.givesCuts(),
+                    LetterCalls.TIMEOUT_NANOS,
+                    reply -> choose(current, asked, reply));
+        } else {
+            copyAsBefore(current);
         }
+    }
+
+    private void choose(Round current, Urgency asked, LetterReply reply) {
+        if (reply.isOk() && older.allowsCuts(OriginState.read(new ByteReader(reply.body())))) {
+            takeCut(current, asked);
+        } else if (reply.isOk() || FailoverService.isFromOlderRelease(reply)) {
+            copyAsBefore(current);
+        } else {
+            current.fail(reply);
+        }
+    }
+
+    private void takeCut(Round current, Urgency asked) {
+        link(false);
+        cuts.take(current, asked);
+    }
+
+    private void copyAsBefore(Round current) {
+        link(true);
+        older.copy(current);
+    }
+
+    private void link(boolean wanted) {
+        if (linked != wanted) {
+            linked = wanted;
+            stream.feature(SourceLinks.class).reconfigured();
+        }
+    }
+
+    private void ended(Stall outcome, long tookNanos) {
+        failure = outcome;
+        long pause = outcome == null && !linked ? cuts.pauseNanos() : PERIOD_NANOS - tookNanos;
+        beginAfter(waiting.isEmpty() ? pause : 0);
+        tell(error());
+    }
+
+    private void tell(String error) {
+        List<Consumer<String>> told = List.copyOf(served);
+        served.clear();
+        told.forEach(waiter -> waiter.accept(error));
+    }
+
+    /** Has a round begin after this call. {@code done} gets its error, which is empty after a success. */
+    void copyNow(Urgency asked, Consumer<String> done) {
+        if (!isRunning() || waiting.size() >= MAX_WAITING) {
+            done.accept(isRunning() ? "the mirror is still catching up" : "the mirror is sealed or suspended");
+            return;
+        }
+        waiting.add(done);
+        urgency = urgency == Urgency.PROMOTION ? urgency : asked;
+        if (served.isEmpty() && !cuts.isTransferring()) {
+            beginAfter(0);
+        }
+    }
+
+    private Stall stall() {
+        if (!state.stopped().isEmpty()) {
+            return Round.stall(Stall.Reason.ORIGIN_RECREATED, state.stopped());
+        }
+        return round != null && round.advanced() ? null : failure;
+    }
+
+    private String error() {
+        return stall() == null ? "" : stall().error().description();
+    }
+
+    @Override
+    public boolean replacesLink() {
+        return !linked && copies();
+    }
+
+    @Override
+    public Progress progress() {
+        return cuts.progress(stall());
+    }
+
+    @Override
+    public boolean keepsUp() {
+        return cuts.keepsUp();
     }
 
     public StandbyStatus status() {
+        return status(error());
+    }
+
+    StandbyStatus status(String error) {
         long last = machine.store().state().lastSequence();
-        return new StandbyStatus(false, 0, last, last, 0, 0, false, error == null ? "" : error, null);
+        boolean hasCut = state.config() != null;
+        return new StandbyStatus(
+                state.takesCuts(),
+                cuts.cutAt(),
+                hasCut ? state.cut().last() : last,
+                Math.max(last, cuts.originLast()),
+                state.gap(),
+                state.missingConsumers().size(),
+                !state.stopped().isEmpty(),
+                error,
+                hasCut ? CutConfig.promoted(machine.config(), state.config()) : null);
     }
 
-    private void tick() {
-        timer = stream.group().loop().schedule(PERIOD_NANOS, this::tick);
-        if (round == null && stream.group().sure() && stream.group().supports(ClusterFeature.FAILOVER)) {
-            copyNow(() -> {});
+    /** Fills the object {@code failover} of the stream's info. */
+    public void describe(ObjectNode info) {
+        StandbyStatus status = status();
+        info.put("takes_cuts", status.takesCuts()).put("last_seq", status.lastSequence());
+        info.put("gap", status.gap()).put("stopped", status.stopped());
+        if (status.takesCuts()) {
+            long copies = machine.consumers().stream()
+                    .filter(consumer -> consumer.origin() != null)
+                    .count();
+            ConsumerCopier.describe(info, copies, state.missingConsumers());
+        } else {
+            older.describe(info);
         }
-    }
-
-    /** Starts a round in place of the present one. */
-    void copyNow(Runnable done) {
-        cancelRound();
-        if (timer == null) {
-            done.run();
-            return;
+        long copiedAt = Math.max(status.cutAt(), older.copiedAt());
+        if (copiedAt > 0) {
+            info.put("copied_at", GoTime.format(copiedAt));
         }
-        round = new Round(stream, calls, failure -> {
-            round = null;
-            error = failure;
-            done.run();
-        });
-        round.ask(
-                FailoverService.state(knownLeader, round.start().lastSequence()),
-                answer -> follow(round, OriginState.read(answer)));
-    }
-
-    private void follow(Round current, OriginState origin) {
-        long last = current.start().lastSequence();
-        SourcePositions own = machine.features().positions();
-        String mirrored = own.of(Source.MIRROR_KEY).identity();
-        if (origin.last() < last || !(mirrored.isEmpty() || mirrored.equals(origin.identity()))) {
-            current.end("the origin is not the stream that the mirror has copied");
-            return;
+        if (!status.error().isEmpty()) {
+            info.put("error", status.error());
         }
-        if (removals.hasUnknownJobs(origin)) {
-            // A promotion removes the jobs below the copied positions, so those stay where they are.
-            removals.follow(current, origin, () -> current.end(UNKNOWN_JOBS));
-            return;
-        }
-        long began = stream.group().loop().now();
-        Countdown all = new Countdown(() -> {
-            knownLeader = origin.positions().stream().allMatch(p -> p.storedAt() <= last) ? origin.leader() : 0;
-            copiedAt = began;
-            removals.follow(current, origin, () -> current.end(null));
-        });
-        // Later positions come with the headers of the mirrored messages.
-        List<SourcePosition> positions = origin.positions().stream()
-                .filter(p -> !p.key().equals(Source.MIRROR_KEY)
-                        && p.storedAt() <= last
-                        && p.storedAt() > own.of(p.key()).storedAt())
-                .toList();
-        if (!positions.isEmpty()) {
-            stream.write(FailoverRecord.positions(stream.id(), positions), 0, current.required(all.part()));
-        }
-        consumers.copy(current, origin, all.part());
-        all.start();
     }
 }

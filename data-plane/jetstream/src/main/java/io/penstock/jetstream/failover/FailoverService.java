@@ -31,9 +31,15 @@ public final class FailoverService {
     private static final int STATE = 'S';
     private static final int CONSUMERS = 'C';
     private static final int REMOVED = 'R';
-    private static final int COPY_NOW = 'N';
+    private static final int COPY_NOW = LetterRequest.ForFailover.COPY_NOW;
+    private static final int GIVES_CUTS = 'G';
+    private static final int CUT = 'K';
+    private static final int PAGE = 'P';
     private static final int STATUS = 'T';
     private static final int FINAL_CUT = 'F';
+
+    /** Release 0.4.0 also gives this answer to a request that it does not know. */
+    private static final String NEW_LEADER = " has a new leader";
 
     private FailoverService() {}
 
@@ -43,7 +49,7 @@ public final class FailoverService {
 
     /** Asks a mirror for a round. The answer follows its end. */
     public static LetterRequest copyNow() {
-        return request(begin(COPY_NOW, 0));
+        return LetterRequest.ForFailover.copyNow();
     }
 
     /** Asks a standby for its {@link StandbyStatus}. */
@@ -54,6 +60,28 @@ public final class FailoverService {
     /** Asks a standby for a cut that begins after this request. Its {@link StandbyStatus} has an error if that failed. */
     public static LetterRequest finalCut() {
         return request(begin(FINAL_CUT, 0));
+    }
+
+    /** Asks for an {@link OriginState}, which only an origin that gives cuts sends. */
+    static LetterRequest givesCuts() {
+        return request(begin(GIVES_CUTS, 0));
+    }
+
+    /** Whether a refusal of {@link #givesCuts} shows that the origin's region is not upgraded. */
+    static boolean isFromOlderRelease(LetterReply reply) {
+        return reply.error().endsWith(NEW_LEADER)
+                || reply.error().endsWith("is led by an earlier release")
+                || reply.error().equals(notUpgraded().error().description());
+    }
+
+    /** Asks for a {@link CutAnswer}. */
+    static LetterRequest cut(CutRequest request) {
+        return request(request.write(begin(CUT, 0)));
+    }
+
+    /** Asks for the next {@link CutPage}; they count from 0. */
+    static LetterRequest page(String standby, long cut, int number, int bytes) {
+        return request(begin(PAGE, 0).text(standby).int64(cut).varint(number).varint(bytes));
     }
 
     /** Asks for an {@link OriginState}. */
@@ -93,17 +121,31 @@ public final class FailoverService {
         int kind = in.u8();
         boolean sameLeader = in.int64() == stream.countedSince();
         FailoverMirror mirror = stream.feature(FailoverMirror.class);
+        CutFeeds feeds = stream.feature(CutFeeds.class);
         if (!stream.group().supports(ClusterFeature.FAILOVER)) {
             reply.accept(LetterReply.refused(notUpgraded().error().description()));
         } else if (kind == COPY_NOW && mirror != null) {
-            mirror.copyNow(() -> reply.accept(LetterReply.ok(Headers.NONE)));
+            mirror.copyNow(
+                    Urgency.HAND_OVER,
+                    error -> reply.accept(
+                            error.isEmpty() || mirror.status().stopped()
+                                    ? LetterReply.ok(Headers.NONE)
+                                    : LetterReply.refused(error)));
         } else if (kind == STATUS && mirror != null) {
             reply.accept(LetterReply.ok(mirror.status().encode()));
         } else if (kind == FINAL_CUT && mirror != null) {
-            mirror.copyNow(() -> reply.accept(LetterReply.ok(mirror.status().encode())));
+            mirror.copyNow(
+                    Urgency.PROMOTION,
+                    error -> reply.accept(LetterReply.ok(mirror.status(error).encode())));
         } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
             // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
             reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));
+        } else if (kind == GIVES_CUTS && stream.group().supports(ClusterFeature.CUTS)) {
+            reply.accept(LetterReply.ok(stateOf(stream, true, Long.MAX_VALUE).encode()));
+        } else if (kind == CUT && feeds != null) {
+            feeds.ask(CutRequest.read(in), reply);
+        } else if (kind == PAGE && feeds != null) {
+            feeds.page(in.text(), in.int64(), (int) in.varint(), in.varint(), reply);
         } else if (kind == STATE) {
             reply.accept(LetterReply.ok(stateOf(stream, sameLeader, in.varint()).encode()));
         } else if (kind == CONSUMERS && sameLeader) {
@@ -111,7 +153,7 @@ public final class FailoverService {
         } else if (kind == REMOVED && sameLeader) {
             reply.accept(LetterReply.ok(removedOf(stream.machine(), in)));
         } else {
-            reply.accept(LetterReply.refused("stream " + stream.name() + " has a new leader"));
+            reply.accept(LetterReply.refused("stream " + stream.name() + NEW_LEADER));
         }
     }
 
@@ -125,9 +167,9 @@ public final class FailoverService {
                 stream.identitySince(),
                 SkippedSequences.of(machine.config()),
                 stream.countedSince(),
-                stream.ledConsumers().anyUntrackedDurable()
-                        ? OriginState.UNKNOWN
-                        : machine.consumerTable().revision(),
+                stream.ledConsumers().untrackedDurables().isEmpty()
+                        ? machine.consumerTable().revision()
+                        : OriginState.UNKNOWN,
                 machine.config().retention() != RetentionPolicy.LIMITS,
                 Failover.isBucket(machine.config()),
                 machine.lost().count() > 0 ? 0 : first,

@@ -55,13 +55,12 @@ final class Removals {
     }
 
     /** Below this sequence, a message that the origin lacks may be one that it never had. */
-    private long knownFrom(OriginState origin) {
+    long knownFrom(OriginState origin) {
         SourcePosition former = stream.machine().features().positions().of(SourcePositions.FORMER_ORIGIN);
         // The creation times cover an origin that was replaced before this became a failover mirror.
-        boolean recreated = !former.identity().isEmpty()
-                || origin.created() > stream.machine().created();
+        long byTime = origin.created() > stream.machine().created() ? store.sequenceAt(origin.created()) : 0;
         return Math.max(
-                recreated ? store.sequenceAt(origin.created()) : 0,
+                former.identity().isEmpty() ? byTime : former.storedAt() + 1,
                 hasSkipped(origin) ? origin.skipped().last() + 1 : 0);
     }
 

@@ -1,35 +1,55 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** One pass of a failover mirror over its origin. Its steps stop at the first failure, or when it is cancelled. Owned by the loop. */
+/** One pass of a standby over its origin. Its steps stop at the first failure, or when it is cancelled. Owned by the loop. */
 final class Round {
     private final StreamLeader stream;
     private final LetterCalls calls;
     private final String origin;
     private final StreamState start;
-    private final Consumer<String> ended;
+    private final Consumer<Stall> ended;
+    private final List<Runnable> cleanups = new ArrayList<>(0);
     private boolean running = true;
+    private boolean advanced;
 
     /** @param ended gets null, or why the round failed */
-    Round(StreamLeader stream, LetterCalls calls, Consumer<String> ended) {
+    Round(StreamLeader stream, LetterCalls calls, Consumer<Stall> ended) {
         this.stream = stream;
         this.calls = calls;
         this.ended = ended;
-        this.origin = stream.account()
+        this.origin = originOf(stream);
+        this.start = stream.machine().store().state();
+    }
+
+    /** The stream that answers to the name of a standby's origin now. */
+    static String originOf(StreamLeader standby) {
+        return standby.account()
                 .remote()
                 .formerNames()
-                .resolve(stream.machine().config().mirror().name());
-        this.start = stream.machine().store().state();
+                .resolve(standby.machine().config().mirror().name());
+    }
+
+    static Stall stall(Stall.Reason reason, String why) {
+        JsError kind = reason == Stall.Reason.ORIGIN_RECREATED
+                ? JsError.CONSUMER_STREAM_IDENTITY_MISMATCH
+                : JsError.MIRROR_CONSUMER_SETUP_FAILED;
+        return new Stall(reason, new ApiError(kind.of(why).code(), kind.code(), why));
     }
 
     /** The mirror's messages when the round began. */
@@ -37,14 +57,49 @@ final class Round {
         return start;
     }
 
+    String origin() {
+        return origin;
+    }
+
     void ask(LetterRequest request, Consumer<ByteReader> next) {
-        calls.ask(origin, request, reply -> {
-            if (reply.isOk()) {
-                run(() -> next.accept(new ByteReader(reply.body())));
-            } else {
-                end(reply.error());
-            }
-        });
+        ask(request, LetterCalls.TIMEOUT_NANOS, next);
+    }
+
+    /** Asks the origin. A refusal or silence ends the round. */
+    void ask(LetterRequest request, long timeoutNanos, Consumer<ByteReader> next) {
+        call(origin, request, timeoutNanos, reply -> take(reply, next));
+    }
+
+    /** Waits for the origin's next answer to the same request. */
+    void awaitMore(long timeoutNanos, Consumer<ByteReader> next) {
+        calls.awaitMore(origin, timeoutNanos, reply -> run(() -> take(reply, next)));
+    }
+
+    private void take(LetterReply reply, Consumer<ByteReader> next) {
+        if (reply.isOk()) {
+            next.accept(new ByteReader(reply.body()));
+        } else {
+            fail(reply);
+        }
+    }
+
+    void call(String target, LetterRequest request, long timeoutNanos, Consumer<LetterReply> next) {
+        calls.ask(target, request, timeoutNanos, reply -> run(() -> next.accept(reply)));
+    }
+
+    /** Ends the round with the origin's refusal or silence. */
+    void fail(LetterReply reply) {
+        if (reply.status() != LetterReply.Status.UNANSWERED) {
+            fail(reply.error());
+        } else if (new StreamLookup(stream.group(), stream.account()).exists(origin)) {
+            end(stall(Stall.Reason.ORIGIN_UNREACHABLE, reply.error()));
+        } else {
+            end(new Stall(Stall.Reason.ORIGIN_MISSING, JsError.STREAM_NOT_FOUND.of()));
+        }
+    }
+
+    void fail(String why) {
+        end(stall(Stall.Reason.ORIGIN_REFUSED, why));
     }
 
     /** Waits for a record; {@code next} gets null or its refusal, in a later turn. */
@@ -52,15 +107,25 @@ final class Round {
         return new Waiter() {
             @Override
             public void applied(ApplyResult result) {
+                if (result instanceof ApplyResult.Status status && status != ApplyResult.Status.DONE) {
+                    notTaken();
+                    return;
+                }
                 ApiError error = result instanceof ApplyResult.Refused refused ? refused.error() : null;
                 stream.group().loop().execute(() -> run(() -> next.accept(error)));
             }
 
             @Override
             public void unknown(Throwable cause) {
-                end("the mirror's log did not take the copy");
+                notTaken();
             }
         };
+    }
+
+    private void notTaken() {
+        stream.group()
+                .loop()
+                .execute(() -> end(stall(Stall.Reason.MESSAGE_REFUSED, "the mirror's log did not take the copy")));
     }
 
     /** Waits for a record whose refusal ends the round. */
@@ -69,7 +134,7 @@ final class Round {
             if (error == null) {
                 next.run();
             } else {
-                end(error.description());
+                end(Stall.ofLimit(error));
             }
         });
     }
@@ -80,22 +145,43 @@ final class Round {
                 step.run();
             }
         } catch (StorageException e) {
-            end("the mirror's messages can not be read");
+            end(stall(Stall.Reason.MESSAGE_REFUSED, "the mirror's messages can not be read"));
         }
+    }
+
+    /** Runs this when the round ends or is cancelled, or now if it has. */
+    void atEnd(Runnable cleanup) {
+        if (running) {
+            cleanups.add(cleanup);
+        } else {
+            cleanup.run();
+        }
+    }
+
+    /** Notes progress, which outdates the failure of the round before. */
+    void advance() {
+        advanced = true;
+    }
+
+    boolean advanced() {
+        return advanced;
     }
 
     boolean running() {
         return running;
     }
 
-    void end(String error) {
+    /** @param failure null for success */
+    void end(Stall failure) {
         if (running) {
-            running = false;
-            ended.accept(error);
+            cancel();
+            ended.accept(failure);
         }
     }
 
     void cancel() {
         running = false;
+        cleanups.forEach(Runnable::run);
+        cleanups.clear();
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.jetstream.failover.CutFeeds;
 import io.penstock.jetstream.failover.FailoverMirror;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterLeader;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
@@ -24,12 +25,14 @@ final class LeaderFeatures {
                     DeadLetterLeader.class,
                     config -> config.name().equals(MqttStreams.DEAD_LETTERS),
                     DeadLetterLeader::new),
+            // It comes before the links, which ask it whether to copy.
+            new StreamFeature.Kind(
+                    FailoverMirror.class, config -> StreamRole.of(config).isStandby(), FailoverMirror::new),
             new StreamFeature.Kind(
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),
                     SourceLinks::new),
-            new StreamFeature.Kind(
-                    FailoverMirror.class, config -> StreamRole.of(config).isStandby(), FailoverMirror::new),
+            new StreamFeature.Kind(CutFeeds.class, _ -> true, CutFeeds::new),
             new StreamFeature.Kind(TtlScan.class, StreamConfig::allowMsgTtl, TtlScan::new),
             new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));
 

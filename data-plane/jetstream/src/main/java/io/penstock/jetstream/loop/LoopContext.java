@@ -120,6 +120,17 @@ public final class LoopContext {
         run(remote.threads(), work, done);
     }
 
+    /** Runs a read of the object store in turn with the account's others, then {@code done} on this loop. */
+    public void readRemote(String account, Runnable read, Runnable done) {
+        remote.submit(account, () -> {
+            try {
+                read.run();
+            } finally {
+                loop.execute(done);
+            }
+        });
+    }
+
     RemoteLanes remoteLanes() {
         return remote;
     }

@@ -10,6 +10,8 @@ import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The latest value of one entry of a region's {@link ChangeLog}. With neither value the entry was removed.
@@ -52,8 +54,9 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
         // Without its metadata, an archived stream's max_bytes would count as a reservation.
         StreamConfig bare = config.toBuilder()
                 .description("")
-                .metadata(
-                        MetadataFlag.SUSPENDED.isSet(config) ? Map.of(MetadataFlag.SUSPENDED.key(), "true") : Map.of())
+                .metadata(Stream.of(MetadataFlag.SUSPENDED, MetadataFlag.FAILOVER)
+                        .filter(flag -> flag.isSet(config))
+                        .collect(Collectors.toMap(MetadataFlag::key, _ -> "true")))
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
                 .build();
         bare = Successor.set(bare, Successor.of(config));

@@ -4,7 +4,6 @@ import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
-import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamSource;
@@ -44,10 +43,11 @@ public final class MirrorReads {
     /** Whether a stream, which may be null, is a mirror that may answer for its origin. */
     public static boolean answers(StreamLeader mirror) {
         SourceLinks links = mirror == null ? null : mirror.feature(SourceLinks.class);
-        SourceLink link = links == null ? null : links.link(Source.MIRROR_KEY);
+        Progress link = links == null ? null : links.peekMirror();
         return link != null
                 && mirror.machine().config().mirrorDirect()
-                && link.lag() <= MAX_LAG
+                && (link.lag() <= MAX_LAG
+                        || (links.feed() != null && links.feed().keepsUp()))
                 && (link.connected() || mirror.machine().store().state().lastSequence() > 0);
     }
 
@@ -57,20 +57,20 @@ public final class MirrorReads {
      * deleted origin, which has nothing newer.
      */
     public static boolean mayLack(StreamLeader mirror, long ackedAt) {
-        SourceLink link = mirror.feature(SourceLinks.class).link(Source.MIRROR_KEY);
+        Progress link = mirror.feature(SourceLinks.class).peekMirror();
         GroupLoop loop = mirror.group().loop();
-        StreamSource origin = link.source().config();
+        StreamSource origin = mirror.machine().config().mirror();
         return origin.external() == null
                 && new StreamLookup(mirror.group(), mirror.account()).exists(origin.name())
                 && loop.now() - link.completeAt() + TRANSIT_NANOS > loop.steady() - ackedAt;
     }
 
-    /** @param link null when the stream is no mirror */
-    void update(SourceLink link) {
-        if (link == null || !stream.group().loopContext().distributed() || !answers(stream) || originAnswers(link)) {
+    void update() {
+        if (!stream.group().loopContext().distributed() || !answers(stream) || originAnswers()) {
             stop();
         } else if (subscriptions.isEmpty()) {
-            String subject = GET + Subjects.fromUtf8(link.source().config().name());
+            String subject =
+                    GET + Subjects.fromUtf8(stream.machine().config().mirror().name());
             String mirror = stream.name();
             InternalHandler handler = message -> stream.requests().request(message, subject(message.subject(), mirror));
             subscriptions.add(stream.account().client().subscribeQueue(subject, QUEUE, handler));
@@ -78,8 +78,9 @@ public final class MirrorReads {
         }
     }
 
-    private boolean originAnswers(SourceLink link) {
-        StreamSource origin = link.source().config();
+    private boolean originAnswers() {
+        Progress link = stream.feature(SourceLinks.class).peekMirror();
+        StreamSource origin = stream.machine().config().mirror();
         return new StreamLookup(stream.group(), stream.account()).exists(origin.name())
                 && (origin.external() != null || !link.unreachable());
     }

@@ -288,13 +288,9 @@ final class SourceLink {
         return session != null;
     }
 
-    /** Whether the last request to the origin went unanswered. */
-    boolean unreachable() {
-        return session == null && originStall != null && originStall.reason() == Stall.Reason.ORIGIN_UNREACHABLE;
-    }
-
-    long completeAt() {
-        return completeAt;
+    /** As {@link #progress}, but it changes nothing and has only the origin's stall. */
+    Progress peek() {
+        return new Progress(connected(), lag(), completeAt, -1, originStall);
     }
 
     long lag() {
@@ -311,13 +307,6 @@ final class SourceLink {
         return new Progress(
                 connected(), lag(), completeAt, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
     }
-
-    /**
-     * @param completeAt when the copy was last known to be complete; 0 when this leader has not seen that
-     * @param silentNanos since the origin was last heard; -1 for never
-     * @param stall null while it advances
-     */
-    record Progress(boolean connected, long lag, long completeAt, long silentNanos, Stall stall) {}
 
     private final class Connecting implements Handshake.Listener {
         @Override

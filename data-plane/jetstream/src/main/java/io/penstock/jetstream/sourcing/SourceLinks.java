@@ -79,7 +79,7 @@ public final class SourceLinks implements StreamFeature {
                 stream.account().name(),
                 stream.group().options().domain(),
                 StreamRole.of(config).isStandby());
-        boolean copies = Stall.ofConfig(config) == null && !failedOver;
+        boolean copies = Stall.ofConfig(config) == null && !failedOver && feed() == null;
         Map<String, SourceLink> before = new LinkedHashMap<>(links);
         Set<String> obsolete = new TreeSet<>(deletions);
         deletions = new TreeSet<>();
@@ -108,7 +108,7 @@ public final class SourceLinks implements StreamFeature {
         obsolete.removeAll(deletions);
         obsolete.forEach(this::deleteConsumer);
         purged();
-        if (links.isEmpty()) {
+        if (links.isEmpty() && feed() == null) {
             stop();
         } else if (timer == null) {
             timer = stream.group().loop().schedule(TICK_NANOS, this::tick);
@@ -130,7 +130,7 @@ public final class SourceLinks implements StreamFeature {
             }
         }
         connect();
-        reads.update(links.get(Source.MIRROR_KEY));
+        reads.update();
     }
 
     private void connect() {
@@ -164,6 +164,11 @@ public final class SourceLinks implements StreamFeature {
 
     @Override
     public void deleted() {
+        deleteConsumers();
+    }
+
+    /** Deletes the durable consumers that the links may have on their origins. */
+    public void deleteConsumers() {
         deletions.forEach(this::deleteConsumer);
     }
 
@@ -176,7 +181,23 @@ public final class SourceLinks implements StreamFeature {
     }
 
     /** Null while the source is not at work. */
-    SourceLink link(String key) {
-        return links.get(key);
+    Progress progress(String key) {
+        SourceLink link = links.get(key);
+        if (link != null) {
+            return link.progress();
+        }
+        return feed() == null ? null : feed().progress();
+    }
+
+    /** Null unless a feed replaces the mirror's link. */
+    MirrorFeed feed() {
+        MirrorFeed feed = stream.feature(MirrorFeed.class);
+        return feed != null && feed.replacesLink() ? feed : null;
+    }
+
+    /** For direct gets; null unless a mirror is at work. */
+    Progress peekMirror() {
+        SourceLink link = links.get(Source.MIRROR_KEY);
+        return link == null ? progress(Source.MIRROR_KEY) : link.peek();
     }
 }

@@ -20,7 +20,7 @@ public final class SourceViews {
         List<StreamSourceInfo> infos = new ArrayList<>();
         for (Source source : stream.sources().values()) {
             StreamSource config = source.config();
-            SourceLink.Progress progress = progress(stream, source);
+            Progress progress = progress(stream, source);
             infos.add(new StreamSourceInfo(
                     config.name(),
                     config.external(),
@@ -41,7 +41,7 @@ public final class SourceViews {
         List<SourceStatus> statuses = new ArrayList<>();
         for (Source source : stream.sources().values()) {
             StreamSource config = source.config();
-            SourceLink.Progress progress = progress(stream, source);
+            Progress progress = progress(stream, source);
             Stall stall = progress.stall();
             long complete = Math.max(
                     progress.completeAt(),
@@ -72,19 +72,17 @@ public final class SourceViews {
                 && (stall.reason() == Stall.Reason.STREAM_FULL || stall.reason() == Stall.Reason.ACCOUNT_LIMIT);
     }
 
-    private static String state(SourceLink.Progress progress) {
+    private static String state(Progress progress) {
         if (progress.stall() != null) {
             return "stalled";
         }
         return !progress.connected() ? "connecting" : progress.lag() > 0 ? "catching_up" : "current";
     }
 
-    private static SourceLink.Progress progress(StreamMachine stream, Source source) {
+    private static Progress progress(StreamMachine stream, Source source) {
         StreamLeader leader = StreamLeader.of(stream);
         SourceLinks links = leader == null ? null : leader.feature(SourceLinks.class);
-        SourceLink link = links == null ? null : links.link(source.key());
-        return link == null
-                ? new SourceLink.Progress(false, 0, 0, -1, Stall.ofConfig(stream.config()))
-                : link.progress();
+        Progress progress = links == null ? null : links.progress(source.key());
+        return progress == null ? new Progress(false, 0, 0, -1, Stall.ofConfig(stream.config())) : progress;
     }
 }

@@ -10,8 +10,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
  *
  * @param error null when the stream's owner asked for it
  */
-record Stall(Reason reason, ApiError error) {
-    enum Reason {
+public record Stall(Reason reason, ApiError error) {
+    public enum Reason {
         ORIGIN_MISSING,
         ORIGIN_UNREACHABLE,
         ORIGIN_REFUSED,
@@ -40,7 +40,7 @@ record Stall(Reason reason, ApiError error) {
     }
 
     /** A record was kept from the log. */
-    static Stall ofLimit(ApiError error) {
+    public static Stall ofLimit(ApiError error) {
         boolean account = is(error, JsError.ACCOUNT_RESOURCES_EXCEEDED) || is(error, JsError.NO_LIMITS);
         return new Stall(account ? Reason.ACCOUNT_LIMIT : Reason.STORAGE_FULL, error);
     }

@@ -51,6 +51,11 @@ public final class TtlScan implements StreamFeature {
     }
 
     @Override
+    public void reconfigured() {
+        start();
+    }
+
+    @Override
     public void stop() {
         running = false;
         // An abandoned fetch does not call back.

@@ -7,11 +7,12 @@ import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
 import java.util.List;
 import java.util.Set;
 
-/** The records with which a failover mirror follows its origin. They have no effect once it is promoted. */
+/** The records with which a standby follows an origin that gives no cuts. They have no effect once it takes cuts or is promoted. */
 public final class FailoverRecord {
     private static final int CONSUMER = 1;
     private static final int DELETE_CONSUMER = 2;
@@ -48,7 +49,8 @@ public final class FailoverRecord {
     }
 
     static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
-        if (!StreamRole.of(stream.config()).isStandby()) {
+        if (!StreamRole.of(stream.config()).isStandby()
+                || stream.features().standby().takesCuts()) {
             return ApplyResult.Status.ABSENT;
         }
         stream.messages().touched();
@@ -79,11 +81,12 @@ public final class FailoverRecord {
         return ApplyResult.Status.DONE;
     }
 
-    /** Follows an update of a failover mirror, which may be its promotion. */
-    static void reconfigured(StreamMachine stream) {
+    /** Follows an update of a failover mirror, which may be its promotion. Returns the configuration that its messages obey. */
+    static StreamConfig reconfigured(StreamMachine stream, StreamConfig before) {
         if (stream.config().mirror() != null) {
-            return;
+            return before;
         }
+        StreamConfig obeyed = stream.features().standby().takesCuts() ? CutRecord.promote(stream, before) : before;
         Set<String> sources = stream.sources().keySet();
         StreamState state = stream.store().state();
         stream.features().positions().reconfigured(sources, sources, state.firstSequence());
@@ -91,5 +94,6 @@ public final class FailoverRecord {
         if (skipped > state.lastSequence()) {
             stream.store().skip(skipped, state.lastTimestampNanos());
         }
+        return obeyed;
     }
 }

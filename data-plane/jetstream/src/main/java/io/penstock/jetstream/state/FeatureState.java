@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.feature.StateKind;
@@ -24,6 +25,7 @@ public final class FeatureState {
     private final SourcePositions positions = new SourcePositions();
     private final ScheduleIndex schedules = new ScheduleIndex();
     private final ProducerSequences producers = new ProducerSequences();
+    private final StandbyState standby = new StandbyState();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -42,6 +44,7 @@ public final class FeatureState {
         return switch (kind) {
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
+            case STANDBY -> standby.exists();
             case SCHEMAS -> schemas.exists();
             case ARCHIVE -> archive.exists();
             case POSITIONS -> !positions.isEmpty();
@@ -54,6 +57,7 @@ public final class FeatureState {
         return switch (kind) {
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
+            case STANDBY -> standby;
             case SCHEMAS -> schemas;
             case ARCHIVE -> archive;
             case POSITIONS -> positions;
@@ -106,6 +110,10 @@ public final class FeatureState {
             mqtt = new MqttSessionTable(store, remover);
         }
         return mqtt;
+    }
+
+    public StandbyState standby() {
+        return standby;
     }
 
     public StoredSchemas schemas() {

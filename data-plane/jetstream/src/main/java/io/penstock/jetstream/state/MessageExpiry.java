@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.cut.Removal;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.protocol.SubjectFilter;
@@ -68,6 +69,9 @@ public final class MessageExpiry {
 
     /** When the next message ends, nanoseconds since the epoch; {@link Long#MAX_VALUE} when none does. */
     static long nextExpiry(StreamMessages stream) {
+        if (stream.features().standby().takesCuts()) {
+            return Long.MAX_VALUE;
+        }
         long next = stream.expiry().next();
         if (stream.config().maxAge() > 0) {
             StreamState state = stream.store().state();
@@ -121,6 +125,9 @@ public final class MessageExpiry {
      * @param limit how many messages to remove at most; 0 for a tick that names no limit
      */
     static void expire(StreamMessages stream, long now, boolean legacy, int limit) {
+        if (stream.features().standby().takesCuts()) {
+            return;
+        }
         int left = limit == 0 ? PER_TICK : limit;
         for (; left > 0 && stream.expiry().next() <= now; left--) {
             end(stream, stream.expiry().poll(now), now, legacy);
@@ -137,22 +144,23 @@ public final class MessageExpiry {
             }
             String subject = message.subject(stream.store());
             stream.events().expiring(message.sequence, subject);
-            end(stream, message, subject, now, legacy);
+            end(stream, message, subject, Removal.Cause.DISCARDED, now, legacy);
         }
     }
 
     private static void end(StreamMessages stream, long sequence, long now, boolean legacy) {
         Candidate message = read(stream.store(), sequence);
         if (message != null) {
-            end(stream, message, message.subject(stream.store()), now, legacy);
+            end(stream, message, message.subject(stream.store()), Removal.Cause.DELETED, now, legacy);
         }
     }
 
-    private static void end(StreamMessages stream, Candidate message, String subject, long now, boolean legacy) {
+    private static void end(
+            StreamMessages stream, Candidate message, String subject, Removal.Cause cause, long now, boolean legacy) {
         StreamStore store = stream.store();
         long markerTtl = stream.config().subjectDeleteMarkerTtl();
         boolean leavesMarker = markerTtl > 0 && !isMarker(store, message, legacy);
-        stream.remove(message.sequence, subject, false);
+        stream.remove(message.sequence, subject, cause);
         if (leavesMarker && store.subject(subject) == null) {
             stream.storeMarker(subject, Math.min(markerTtl, GoTime.LONGEST_WAIT), now);
         }

@@ -33,6 +33,10 @@ final class MessageIntake {
         this.counters = new CounterUpdates(stream, false);
     }
 
+    DedupeWindow dedupe() {
+        return dedupe;
+    }
+
     /** Sets whether the next record has the bit {@link RecordType#KEEP_ORDER}. */
     void keepOrder(boolean keep) {
         stream.keepOrder(keep);

@@ -72,6 +72,7 @@ public final class RecordApplier {
             case SOURCED -> SourcedRecord.apply(stream, now, in);
             case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
             case FAILOVER -> FailoverRecord.apply(stream, now, in);
+            case CUT -> CutRecord.apply(stream, now, in);
             case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
             case STREAM_UPDATE -> update(stream, in);
             case PURGE -> purge(stream, in);
@@ -225,7 +226,8 @@ public final class RecordApplier {
     private static ApplyResult update(StreamMachine stream, ByteReader in) {
         StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
         long version = in.hasMore() ? in.varint() : 0;
-        boolean readsTtls = in.hasMore() && in.bool();
+        boolean readsTtls =
+                in.hasMore() && in.bool() && !stream.features().standby().takesCuts();
         if (version == 0 || version > stream.version()) {
             if (readsTtls && !stream.config().allowMsgTtl() && stream.store().bytes() > 0) {
                 StreamState state = stream.store().state();

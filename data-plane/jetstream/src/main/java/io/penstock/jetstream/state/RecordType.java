@@ -89,7 +89,9 @@ public enum RecordType {
     /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. Needs cluster version 8. */
     IMPORT_PART(44),
     /** What a failover mirror copies beside messages. Needs cluster version 10. Body: see {@link FailoverRecord}. */
-    FAILOVER(45);
+    FAILOVER(45),
+    /** A step of a standby that takes cuts. Needs cluster version 12. Body: see {@link CutRecord}. */
+    CUT(47);
 
     /**
      * A bit in the type's byte. The record's time may be earlier than its stream's last one, so the stream keeps its

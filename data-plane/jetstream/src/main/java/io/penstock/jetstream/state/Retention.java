@@ -70,6 +70,9 @@ final class Retention {
 
     /** Applies a new configuration to the messages that are there. */
     void reconfigured(StreamConfig before) {
+        if (features.standby().takesCuts()) {
+            return;
+        }
         StreamConfig next = stream.config();
         if (next.maxMsgsPerSubject() > 0
                 && (before.maxMsgsPerSubject() <= 0 || next.maxMsgsPerSubject() < before.maxMsgsPerSubject())) {
@@ -99,7 +102,7 @@ final class Retention {
                         && held != null
                         && held.messages() > stream.config().maxMsgsPerSubject();
                 held = store.subject(subject)) {
-            stream.remove(held.firstSequence(), subject, false);
+            stream.discard(held.firstSequence(), subject);
             if (stream.config().discard() == DiscardPolicy.OLD) {
                 stream.events().discarded();
             }
@@ -121,13 +124,13 @@ final class Retention {
             }
             long first = store.state().firstSequence();
             stream.events().discarding(first);
-            stream.remove(first, null, false);
+            stream.discard(first, null);
             stream.events().discarded();
         }
         return true;
     }
 
-    private static boolean exceeds(StreamConfig config, StreamState state) {
+    static boolean exceeds(StreamConfig config, StreamState state) {
         return state.messages() > 0
                 && ((config.maxMsgs() > 0 && state.messages() > config.maxMsgs())
                         || (config.maxBytes() > 0 && state.bytes() > config.maxBytes()));
@@ -288,6 +291,13 @@ final class Retention {
     /** Whether a {@link RecordType#CLEANUP} has messages to check. A holder's sweep may move unfinished. */
     boolean cleanupDue() {
         return unfinished() || (features.holder() != null && features.holder().sweepUnfinished());
+    }
+
+    /** Gives up an unfinished removal. */
+    void abandon() {
+        trimAfter = null;
+        trimming = false;
+        sweepFrom = 0;
     }
 
     void finish() {

@@ -93,7 +93,7 @@ public final class SourcedRecord {
 
     static ApplyResult applyReset(StreamMachine stream, ByteReader in) {
         String key = in.text();
-        if (!stream.sources().containsKey(key)) {
+        if (!stream.sources().containsKey(key) || stream.features().standby().takesCuts()) {
             return ApplyResult.Status.ABSENT;
         }
         SourcePositions positions = stream.features().positions();
@@ -116,7 +116,10 @@ public final class SourcedRecord {
         long through = in.varint();
         Source source = stream.sources().get(key);
         String known = stream.features().positions().of(key).identity();
-        if (source == null || after > position(stream, key) || !(known.isEmpty() || known.equals(identity))) {
+        if (source == null
+                || stream.features().standby().takesCuts()
+                || after > position(stream, key)
+                || !(known.isEmpty() || known.equals(identity))) {
             return ApplyResult.Status.ABSENT;
         }
         Result result = new SourcedRecord(stream, source, identity).copy(now, in);

@@ -6,16 +6,20 @@ import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.StartSearches;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 
 /** Applies the records that create, change and remove the consumers of one stream, and those with their progress. */
 final class StreamConsumers {
@@ -77,6 +81,51 @@ final class StreamConsumers {
         }
     }
 
+    /** Makes a standby's copies those of a cut. A consumer that a client made on the standby stays as it is. */
+    void take(CutConsumers cut, Map<String, String> refused) {
+        StandbyState standby = stream.features().standby();
+        cut.obsolete(table).forEach(copy -> remove(copy.name()));
+        cut.deleted().forEach(name -> standby.missConsumer(name, null));
+        if (cut.whole()) {
+            standby.missNoConsumer();
+        }
+        for (String name : cut.changed().keySet()) {
+            ConsumerState own = table.get(name);
+            String obstacle = own != null && own.origin() == null ? ConsumerCopy.NAME_TAKEN : refused.get(name);
+            standby.missConsumer(name, obstacle);
+            if (obstacle == null) {
+                ConsumerState copy = cut.decode(name, own == null ? table.nextId() : own.id());
+                String known = copy.origin() == null
+                        ? standby.config().name()
+                        : copy.origin().streamName();
+                copy.origin(new ConsumerOrigin(known, standby.origin()));
+                table.put(copy);
+                if (own == null) {
+                    stream.events().consumerAdded(copy);
+                }
+            }
+        }
+    }
+
+    /** Prepares the copies of a promoted standby. They pass over its extra history up to this sequence. */
+    void resumeCopies(long discarded) {
+        for (ConsumerState consumer : List.copyOf(table.all())) {
+            if (consumer.origin() != null) {
+                table.edit(consumer, copy -> {
+                    CutConsumers.renewProducer(copy);
+                    copy.skipTo(discarded);
+                });
+            }
+        }
+    }
+
+    /** A cut brings only what the origin has changed, so a copy that is changed here must be asked for again. */
+    private void noteChanged(ConsumerState consumer) {
+        if (consumer.origin() != null && stream.features().standby().takesCuts()) {
+            stream.features().standby().missConsumer(consumer.name(), "its copy was changed on the mirror");
+        }
+    }
+
     /** Pauses a consumer, or resumes it when {@code until} is null; answers whether it is there. */
     boolean pause(String name, Instant until) {
         ConsumerState consumer = table.get(name);
@@ -88,6 +137,7 @@ final class StreamConsumers {
 
     private void configure(ConsumerState before, ConsumerConfig next) {
         ConsumerState consumer = table.configure(before, ConsumerRules.withRequiredLevel(next));
+        noteChanged(consumer);
         stream.touched();
         if (!searches.contains(consumer.name())) {
             stream.events().consumerChanged(consumer, before.config());
@@ -104,6 +154,7 @@ final class StreamConsumers {
             return false;
         }
         searches.cancel(name);
+        noteChanged(state);
         stream.touched();
         stream.events().consumerRemoved(state);
         if (state.config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
@@ -121,6 +172,7 @@ final class StreamConsumers {
         if (state == null) {
             return 0;
         }
+        noteChanged(state);
         long from = Math.max(1, sequence == 0 ? state.ackFloorStream() + 1 : sequence);
         stream.touched();
         stream.events().consumerReset(table.edit(state, consumer -> consumer.reset(from)));

@@ -117,7 +117,7 @@ public final class StreamMachine implements Checkpointed {
         Set<String> sourced = sources().keySet();
         configure(next);
         if (StreamRole.of(before).isStandby()) {
-            FailoverRecord.reconfigured(this);
+            before = FailoverRecord.reconfigured(this, before);
         } else {
             features()
                     .positions()
@@ -510,10 +510,9 @@ public final class StreamMachine implements Checkpointed {
      * differs between replicas.
      */
     public long memoryBytes() {
-        return coreBytes()
-                + store.memoryBytes()
-                + dedupe.memoryBytes()
-                + features().memoryBytes();
+        long indexes =
+                store.memoryBytes() + dedupe.memoryBytes() + messages.removals().memoryBytes();
+        return coreBytes() + indexes + features().memoryBytes();
     }
 
     /** Estimates what a move carries beside the messages. */

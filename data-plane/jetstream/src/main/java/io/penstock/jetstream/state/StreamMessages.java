@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.StartSearches;
+import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
@@ -39,6 +41,7 @@ final class StreamMessages {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
+    private final RemovalLogs removals = new RemovalLogs();
     private final FeatureState features;
     private Map<String, Source> sources = Map.of();
 
@@ -120,6 +123,16 @@ final class StreamMessages {
 
     /** Removes one message, whose subject may be given as null; answers whether it was held. */
     boolean remove(long sequence, String subject, boolean erase) {
+        return remove(sequence, subject, erase ? Removal.Cause.ERASED : Removal.Cause.DELETED);
+    }
+
+    /** Removes a message because of a limit. */
+    void discard(long sequence, String subject) {
+        remove(sequence, subject, Removal.Cause.DISCARDED);
+    }
+
+    boolean remove(long sequence, String subject, Removal.Cause cause) {
+        boolean erase = cause == Removal.Cause.ERASED;
         String known = subject;
         if (known == null && (!searches.isEmpty() || events.wantsSubject(sequence))) {
             known = store.subjectOf(sequence);
@@ -135,6 +148,7 @@ final class StreamMessages {
         if (erase) {
             features.archive.erased(sequence);
         }
+        removals.removed(cause, sequence);
         expiry.removed(sequence);
         features.schedules().remove(sequence);
         events.removed(sequence, known);
@@ -161,6 +175,10 @@ final class StreamMessages {
         long purged = store.purge(filter, belowSequence, keep);
         dropSchedules(scheduled, 0, belowSequence == 0 ? Long.MAX_VALUE : belowSequence - 1);
         long last = store.state().lastSequence();
+        if (purged > 0 && !removals.isEmpty()) {
+            long below = keep == 0 ? belowSequence : store.nextSequence(filter, 1);
+            notePurge(filter, 1, below == 0 ? last : below - 1);
+        }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
             store.skip(belowSequence - 1, store.state().lastTimestampNanos());
@@ -175,11 +193,16 @@ final class StreamMessages {
         return purged;
     }
 
+    private void notePurge(SubjectFilter filter, long from, long to) {
+        removals.removed(filter.isAll() ? Removal.Cause.DISCARDED : Removal.Cause.DELETED, from, to, filter);
+    }
+
     /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
     void rollUpAll() {
         searches.finishAll();
         features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
+            removals.removed(Removal.Cause.DELETED, 1, Long.MAX_VALUE, SubjectFilter.ALL);
             events.purged();
         }
     }
@@ -191,6 +214,7 @@ final class StreamMessages {
         long purged = store.purgeRange(filter, from, to);
         dropSchedules(scheduled, from, to);
         if (purged > 0) {
+            notePurge(filter, from, to);
             events.purged();
         }
         return purged;
@@ -203,6 +227,7 @@ final class StreamMessages {
         SubjectState held = filter.isLiteral() ? store.subject(subject) : null;
         if (held == null || held.messages() > MOST_REPORTED_SINGLY) {
             if (store.purge(filter, sequence, 0) > 0) {
+                removals.removed(Removal.Cause.DELETED, 1, sequence - 1, filter);
                 events.purged();
             }
             return;
@@ -210,6 +235,7 @@ final class StreamMessages {
         // As in a purge, the checksum and the expiry index stay as they are.
         for (; held != null && held.firstSequence() < sequence; held = store.subject(subject)) {
             store.remove(held.firstSequence(), false);
+            removals.removed(Removal.Cause.DELETED, held.firstSequence());
             events.removed(held.firstSequence(), subject);
         }
     }
@@ -300,6 +326,10 @@ final class StreamMessages {
         return expiry;
     }
 
+    RemovalLogs removals() {
+        return removals;
+    }
+
     LostSequences lost() {
         return lost;
     }
@@ -315,6 +345,9 @@ final class StreamMessages {
 
     /** For how long message ids are kept. */
     long idWindow() {
+        if (features.standby().config() != null) {
+            return features.standby().config().duplicateWindow();
+        }
         return config.mirror() != null && config.duplicateWindow() == 0
                 ? MIRROR_ID_WINDOW_NANOS
                 : config.duplicateWindow();

@@ -193,7 +193,9 @@ final class ExpiryTimer {
     private void expire() {
         long now = group.loop().now();
         NodeClock.Step step = group.loopContext().clock().lastStep();
-        if (!group.mayExpire()) {
+        if (machine.features().standby().takesCuts()) {
+            expired();
+        } else if (!group.mayExpire()) {
             waitForClock();
         } else if (step == null || !expireAfterStep(step, now)) {
             expire(now);

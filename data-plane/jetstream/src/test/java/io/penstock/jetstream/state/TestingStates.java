@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.state.TestingRecords.Entry;
 import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
+import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOwner;
@@ -58,6 +60,16 @@ public final class TestingStates {
             case MQTT_SESSIONS ->
                 mqtt(new MqttRecord.Attach("c", new MqttOwner("n1", 1), false, 3600, new byte[] {7}, 5, 10))
                         .andThen(mqtt(new MqttRecord.Dropped(MqttDrop.DEAD_LETTER_DISCARDED, 3)));
+            case STANDBY ->
+                stream -> {
+                    StandbyState standby = stream.features().standby();
+                    standby.follow("origin", 2);
+                    standby.took(new CutHead(7, 2, 1, START, 0), START, TestingRecords.config("'max_msgs':5"));
+                    standby.history().add(stream.store(), 1, 1);
+                    standby.count(stream.store());
+                    standby.putDormant("kind", new byte[] {1, 2});
+                    standby.missConsumer("c", "no room");
+                };
             case SCHEMAS -> applying(RecordType.SCHEMAS, StoredSchemas.change(0, 4, bundle()));
             case ARCHIVE -> applying(RecordType.ARCHIVE, ArchiveRecord.begin("folder/"));
             case POSITIONS -> stream -> apply(stream, position(stream));

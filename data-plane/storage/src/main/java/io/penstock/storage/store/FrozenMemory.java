@@ -45,7 +45,9 @@ final class FrozenMemory implements FrozenMessages {
                 ordinal = 0;
                 continue;
             }
-            StoredMessage message = records.isLive(ordinal) ? records.message(ordinal) : null;
+            long sequence = records.sequence(ordinal);
+            boolean inRange = sequence >= state.firstSequence() && sequence <= state.lastSequence();
+            StoredMessage message = inRange && records.isLive(ordinal) ? records.message(ordinal) : null;
             ordinal++;
             // A copy that saw any of the overwriting also sees the note made before it.
             VarHandle.loadLoadFence();

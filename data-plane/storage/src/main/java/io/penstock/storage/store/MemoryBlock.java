@@ -30,9 +30,12 @@ final class MemoryBlock extends Block {
             return deleted == null || (deleted[ordinal >>> 6] & (1L << ordinal)) == 0;
         }
 
+        long sequence(int ordinal) {
+            return base + (deltas == null ? ordinal : deltas[ordinal]);
+        }
+
         StoredMessage message(int ordinal) {
-            return read(
-                    base + (deltas == null ? ordinal : deltas[ordinal]), bytes, offsets[ordinal], offsets[ordinal + 1]);
+            return read(sequence(ordinal), bytes, offsets[ordinal], offsets[ordinal + 1]);
         }
     }
 

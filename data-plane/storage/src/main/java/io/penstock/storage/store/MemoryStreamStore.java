@@ -1,6 +1,8 @@
 package io.penstock.storage.store;
 
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.FrozenMessages;
+import io.penstock.storage.StreamState;
 import io.penstock.storage.block.Block;
 import io.penstock.storage.block.BlockStore;
 import java.util.ArrayList;
@@ -101,7 +103,20 @@ public final class MemoryStreamStore extends BlockStore {
 
     @Override
     public FrozenMessages freeze() {
-        FrozenMemory frozen = new FrozenMemory(state(), blocks, readers::remove);
+        return freeze(state());
+    }
+
+    @Override
+    public FrozenMessages freeze(long from, long to) {
+        long count = pending(SubjectFilter.ALL, from, to, false);
+        return freeze(new StreamState(count, bytesBetween(from, to), from, 0, to, 0, 0, 0));
+    }
+
+    private FrozenMessages freeze(StreamState range) {
+        List<Block> holding = range.messages() == 0
+                ? List.of()
+                : blocks.subList(blocks.placeFrom(range.firstSequence()), blocks.placeOf(range.lastSequence()) + 1);
+        FrozenMemory frozen = new FrozenMemory(range, holding, readers::remove);
         readers.add(frozen);
         return frozen;
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class LetterCalls {
     private static final String SUBJECT = "$JS.API.STREAM.LETTERS.";
     private static final String INBOX = Management.INBOX_PREFIX + "letters.";
-    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+    public static final long TIMEOUT_NANOS = 2_000_000_000L;
 
     private final AccountContext account;
     private final GroupLoop loop;
@@ -62,10 +62,18 @@ public final class LetterCalls {
         request.write(body);
         String reply = inbox + ++calls;
         boolean heard = account.request(SUBJECT + Subjects.fromUtf8(stream), reply, Headers.NONE, body.toBytes());
+        await(stream, body.length(), heard ? timeoutNanos : 0, done);
+    }
+
+    /** Waits for a further reply to the last request. Call it in the turn that got the one before. */
+    public void awaitMore(String stream, long timeoutNanos, Consumer<LetterReply> done) {
+        await(stream, 0, timeoutNanos, done);
+    }
+
+    private void await(String stream, int bytes, long timeoutNanos, Consumer<LetterReply> done) {
         LetterReply silence =
                 new LetterReply(LetterReply.Status.UNANSWERED, "stream " + stream + " does not answer", Headers.NONE);
-        call = new Call(
-                reply, body.length(), loop.schedule(heard ? timeoutNanos : 0, () -> end().accept(silence)), done);
+        call = new Call(inbox + calls, bytes, loop.schedule(timeoutNanos, () -> end().accept(silence)), done);
         account.shared().memory().charge(call.bytes);
     }
 

@@ -82,6 +82,13 @@ public sealed interface LetterRequest {
 
     /** A request to the origin of a failover mirror, or to the mirror. The package {@code failover} reads its body. */
     record ForFailover(byte[] body) implements LetterRequest {
+        public static final int COPY_NOW = 'N';
+
+        /** Asks a standby to copy what its origin has now. The reply follows when it has. */
+        public static LetterRequest copyNow() {
+            return new ForFailover(new ByteWriter(9).u8(COPY_NOW).int64(0).toBytes());
+        }
+
         @Override
         public void write(ByteWriter out) {
             out.u8('F').block(body);

@@ -81,7 +81,11 @@ final class RedriveRun {
         if (!letters().redriving() || waitsForConsumer()) {
             steps.rest();
         } else if (state().handedOver() > 0) {
-            delete();
+            StreamConfig receiver = redrive().subject().isEmpty()
+                    ? context.machine().config()
+                    : streams.taking(redrive().subject());
+            deleteAfter(
+                    receiver == null ? List.of() : streams.standbysOf(receiver).toList());
         } else if (!state().taken().isEmpty()) {
             republish();
         } else if (state().state() == Redrive.State.CANCELLING) {
@@ -163,6 +167,21 @@ final class RedriveRun {
                 }
             });
         });
+    }
+
+    /**
+     * Lets the receiver's standbys copy the batch first, or a failover could find it in neither stream. One that fails or
+     * is silent does not stop the redrive.
+     */
+    private void deleteAfter(List<String> standbys) {
+        if (standbys.isEmpty()) {
+            delete();
+        } else {
+            steps.ask(
+                    standbys.getFirst(),
+                    LetterRequest.ForFailover.copyNow(),
+                    _ -> deleteAfter(standbys.subList(1, standbys.size())));
+        }
     }
 
     private void delete() {

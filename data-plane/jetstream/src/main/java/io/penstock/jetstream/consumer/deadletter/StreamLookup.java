@@ -5,6 +5,8 @@ import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +51,14 @@ public record StreamLookup(GroupContext group, AccountContext account) {
         return Stream.concat(
                 allHere(),
                 account.remote().byName().stream().flatMap(List::stream).map(RemoteStream::config));
+    }
+
+    /** The names of a stream's standbys. */
+    public Stream<String> standbysOf(StreamConfig origin) {
+        List<String> names = Failover.names(origin);
+        return all().filter(other -> StreamRole.of(other).isStandby()
+                        && names.contains(other.mirror().name()))
+                .map(StreamConfig::name);
     }
 
     private Stream<StreamConfig> allHere() {

@@ -16,6 +16,8 @@ public record ConsumerCopy(String name, ConsumerOrigin origin, ConsumerConfig co
     /** A copy lists at most so many unfinished messages, and delivers everything behind the last of them again. */
     public static final int MAX_UNFINISHED = 20_000;
 
+    public static final String NAME_TAKEN = "the mirror has a consumer of its own with this name";
+
     /** Further waiting dead letters are copied as unacknowledged messages. */
     private static final int MAX_DEAD_LETTERS = 256;
 

@@ -193,6 +193,13 @@ public final class ConsumerTable {
         return consumer;
     }
 
+    /** Adds a consumer with the {@link #nextId}, or replaces the one of its name and id. */
+    public void put(ConsumerState consumer) {
+        remove(consumer.name());
+        nextId = Math.max(nextId, consumer.id() + 1);
+        add(consumer);
+    }
+
     private void add(ConsumerState consumer) {
         index(consumer);
         kinds.merge(Kind.of(consumer), 1, Integer::sum);

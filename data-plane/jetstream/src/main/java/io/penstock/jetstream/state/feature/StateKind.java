@@ -10,20 +10,20 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
-    /** Only an unfinished import has them. */
+    /** A restored standby takes a whole cut. */
+    STANDBY(9, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
+    /** Only an unfinished import or cut has them. */
     IMPORT_PARTS(7, Transfer.MOVE, Transfer.BACKUP, Transfer.FAILOVER),
     /** A queue cannot have a mirror. */
     MQTT_SESSIONS(6, Transfer.FAILOVER),
-    /** A mirror has its own schemas. */
-    SCHEMAS(5, Transfer.FAILOVER),
+    /** A standby that has schemas of its own keeps them. */
+    SCHEMAS(5),
     /** The new stream gets the archived messages, and writes its own objects. */
     ARCHIVE(4, Transfer.MOVE, Transfer.BACKUP, Transfer.FAILOVER),
-    /** A mirror has only its own position, which ends with its promotion. */
-    POSITIONS(3, Transfer.MEMORY_RESTART, Transfer.FAILOVER),
-    /** A mirror follows the schedules by the headers of their messages. */
+    POSITIONS(3, Transfer.MEMORY_RESTART),
     SCHEDULES(3, Transfer.MEMORY_RESTART),
     /** Stored messages do not show their producers, and a backup has no field for them. */
-    PRODUCERS(3, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER);
+    PRODUCERS(3, Transfer.MEMORY_RESTART, Transfer.BACKUP);
 
     /** The ways of a stream that may drop a kind. */
     public enum Transfer {
@@ -33,7 +33,7 @@ public enum StateKind {
         MOVE,
         /** A backup and its restore. */
         BACKUP,
-        /** The promotion of the stream's mirror in another region. */
+        /** The promotion of the stream's standby. Cuts name the kinds that survive it, so those keep their names. */
         FAILOVER
     }
 

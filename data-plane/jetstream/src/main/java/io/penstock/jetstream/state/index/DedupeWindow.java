@@ -172,9 +172,12 @@ public final class DedupeWindow {
 
     /** The present ids, to be encoded later by any thread. */
     public Consumer<ByteWriter> freeze() {
+        return freezeFrom(head);
+    }
+
+    private Consumer<ByteWriter> freezeFrom(long from) {
         List<Chunk> frozen = List.copyOf(chunks);
         long first = base;
-        long from = head;
         long to = tail;
         return out -> {
             out.varint(to - from);
@@ -196,5 +199,46 @@ public final class DedupeWindow {
             at += in.varint();
             add(id, sequence, at);
         }
+    }
+
+    /** The sequence of the oldest id; {@link Long#MAX_VALUE} when there is none. Sequences rise from id to id. */
+    public long firstSequence() {
+        return head == tail ? Long.MAX_VALUE : seen(chunks, base, head).sequence;
+    }
+
+    /** The sequence of the newest id; 0 when there is none. */
+    public long lastSequence() {
+        return head == tail ? 0 : seen(chunks, base, tail - 1).sequence;
+    }
+
+    /** What {@link #takeChanges} needs in a window that has the ids up to a sequence. */
+    public Consumer<ByteWriter> freezeAfter(long sequence) {
+        long low = head;
+        for (long high = tail; low < high; ) {
+            long middle = (low + high) >>> 1;
+            if (seen(chunks, base, middle).sequence <= sequence) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        long first = firstSequence();
+        Consumer<ByteWriter> newer = freezeFrom(low);
+        return out -> newer.accept(out.varint(first));
+    }
+
+    /** @param replace whether the present ids are of no use */
+    public void takeChanges(boolean replace, ByteReader in) {
+        long first = in.varint();
+        if (replace || lastSequence() < first) {
+            clear();
+        }
+        while (firstSequence() < first) {
+            head++;
+        }
+        while (freed < head) {
+            free(seen(chunks, base, freed++));
+        }
+        decode(in);
     }
 }

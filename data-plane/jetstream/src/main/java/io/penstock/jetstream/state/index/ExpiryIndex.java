@@ -10,9 +10,9 @@ import java.util.function.LongConsumer;
 /** Messages that carry a lifetime of their own, by the time they end; and those that never end. */
 public final class ExpiryIndex {
     /** Pairs of end and sequence. */
-    private final LongTable due = LongTable.ofPairs();
+    private LongTable due = LongTable.ofPairs();
 
-    private final LongTable endless = LongTable.ofWidth(1);
+    private LongTable endless = LongTable.ofWidth(1);
 
     /** Every message below this sequence never ends. Only a hint for searches, so it is not stored. */
     private long endlessBelow = 1;
@@ -143,5 +143,40 @@ public final class ExpiryIndex {
         for (long i = 0; i < all; i++) {
             endless.add(in.varint());
         }
+    }
+
+    /** A copy for {@link #writeChanges}, which any thread may read. */
+    public ExpiryIndex copy() {
+        ExpiryIndex copy = new ExpiryIndex();
+        copy.due = due.copy();
+        copy.endless = endless.copy();
+        return copy;
+    }
+
+    /** @param base an earlier copy, or null */
+    public void writeChanges(ExpiryIndex base, ByteWriter out) {
+        due.writeChanges(base == null ? null : base.due, out);
+        endless.writeChanges(base == null ? null : base.endless, out);
+    }
+
+    public void takeChanges(ByteReader in) {
+        LongTable.readChanges(in, (present, end, sequence) -> {
+            int at = due.add(end, sequence);
+            if (!present) {
+                due.remove(at);
+            }
+        });
+        LongTable.readChanges(in, (present, sequence, _) -> {
+            int at = endless.add(sequence);
+            if (!present) {
+                endless.remove(at);
+            }
+        });
+    }
+
+    public void clear() {
+        due = LongTable.ofPairs();
+        endless = LongTable.ofWidth(1);
+        endlessBelow = 1;
     }
 }

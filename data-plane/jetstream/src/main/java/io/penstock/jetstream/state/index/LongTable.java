@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state.index;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.Arrays;
 
 /**
@@ -19,6 +21,17 @@ public final class LongTable {
     private static final int TABLE_BYTES = 96;
     private static final int PAGE_BYTES = 56;
     private static final Page[] NO_PAGES = {};
+
+    /** The marks in a list of changes. */
+    private static final int END = 0;
+
+    private static final int PUT = 1;
+    private static final int REMOVED = 2;
+
+    /** Takes a row that was added, changed or removed. */
+    public interface Changes {
+        void row(boolean present, long first, long second);
+    }
 
     /** Holds the rows from {@code head} to before {@code end}; never empty. */
     private static final class Page {
@@ -69,6 +82,44 @@ public final class LongTable {
         copy.cellCount = cellCount;
         owner = new Object();
         return copy;
+    }
+
+    /**
+     * Writes how a table of one or two columns differs from an earlier copy. Pages that both share are not read.
+     *
+     * @param base null to write all rows
+     */
+    public void writeChanges(LongTable base, ByteWriter out) {
+        assert width <= 2;
+        int at = first();
+        int old = base == null ? NONE : base.first();
+        while (at != NONE || old != NONE) {
+            Page page = at == NONE ? null : pages[at >>> ROW_BITS];
+            int order = at == NONE ? 1 : old == NONE ? -1 : compare(page, row(at), base.get(old, 0), base.second(old));
+            if (order == 0 && page == base.pages[old >>> ROW_BITS]) {
+                at = atOrBehind(at >>> ROW_BITS, page.end);
+                old = base.atOrBehind(old >>> ROW_BITS, page.end);
+                continue;
+            }
+            if (order > 0) {
+                out.u8(REMOVED).varint(base.get(old, 0)).varint(base.second(old));
+            } else if (order < 0 || second(at) != base.second(old)) {
+                out.u8(PUT).varint(get(at, 0)).varint(second(at));
+            }
+            at = order <= 0 ? next(at) : at;
+            old = order >= 0 ? base.next(old) : old;
+        }
+        out.u8(END);
+    }
+
+    private long second(int position) {
+        return width == 1 ? 0 : get(position, 1);
+    }
+
+    public static void readChanges(ByteReader in, Changes changes) {
+        for (int mark = in.u8(); mark != END; mark = in.u8()) {
+            changes.row(mark == PUT, in.varint(), in.varint());
+        }
     }
 
     public int size() {

@@ -161,4 +161,20 @@ public final class ScheduleIndex implements OptionalState {
             put(in.varint(), in.varint());
         }
     }
+
+    /** A copy of the sequences with their times. */
+    public LongTable rows() {
+        return bySequence.copy();
+    }
+
+    /** Applies the changes between two results of {@link #rows}. */
+    public void takeChanges(ByteReader in) {
+        LongTable.readChanges(in, (present, sequence, due) -> {
+            if (present) {
+                put(sequence, due);
+            } else {
+                remove(sequence);
+            }
+        });
+    }
 }

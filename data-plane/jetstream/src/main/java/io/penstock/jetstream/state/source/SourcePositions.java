@@ -70,6 +70,10 @@ public final class SourcePositions implements OptionalState {
         retired.subList(0, Math.max(0, retired.size() - MAX_SOURCES)).forEach(this::remove);
     }
 
+    public void clear() {
+        all().forEach(this::remove);
+    }
+
     private void remove(SourcePosition position) {
         byKey.remove(position.key());
         memoryBytes -= bytes(position);

@@ -1,0 +1,174 @@
+package io.penstock.jetstream.failover;
+
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.Countdown;
+import io.penstock.jetstream.sourcing.Stall;
+import io.penstock.jetstream.state.CutRecord;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.jetstream.stream.StreamWriter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.storage.StreamStore;
+import java.util.function.Consumer;
+
+/** Fetches one cut: stages its messages in the standby and gathers its state. A page travels while the one before is written. Owned by the loop. */
+final class CutFetch {
+    private final StreamLeader stream;
+    private final StreamMachine machine;
+    private final Round round;
+    private final PageSize size;
+    private final CutAnswer.Offer offer;
+    private final Consumer<byte[]> done;
+    private long last;
+    private long staged;
+    private int pages;
+    private byte[] state;
+    private int received;
+    private boolean writing;
+    private long heardAt = Long.MIN_VALUE;
+
+    /**
+     * @param last the standby's last sequence
+     * @param done gets the encoded state, once all messages are staged
+     */
+    CutFetch(StreamLeader stream, Round round, PageSize size, long last, CutAnswer.Offer offer, Consumer<byte[]> done) {
+        this.stream = stream;
+        this.machine = stream.machine();
+        this.round = round;
+        this.size = size;
+        this.last = last;
+        this.offer = offer;
+        this.done = done;
+    }
+
+    void start() {
+        long growth =
+                offer.stateBytes() - (machine.memoryBytes() - machine.store().memoryBytes());
+        ApiError refusal = growth > 0 ? stream.account().stateRefusal(machine, growth) : null;
+        if (refusal == null) {
+            ask(this::take);
+        } else {
+            round.end(new Stall(Stall.Reason.ACCOUNT_LIMIT, refusal));
+        }
+    }
+
+    private void ask(Consumer<CutPage> next) {
+        long askedAt = stream.group().loop().steady();
+        LetterRequest request = FailoverService.page(stream.name(), offer.id(), pages++, size.bytes());
+        round.call(round.origin(), request, size.timeoutNanos(), reply -> {
+            if (reply.isOk()) {
+                CutPage page = CutPage.read(new ByteReader(reply.body()));
+                heardAt = stream.group().loop().steady();
+                size.arrived(page.bytes(), heardAt - askedAt);
+                next.accept(page);
+                return;
+            }
+            if (reply.status() == LetterReply.Status.UNANSWERED) {
+                size.timedOut();
+            }
+            round.fail(reply);
+        });
+    }
+
+    private void take(CutPage page) {
+        if (page.stateLength() > 0) {
+            gather(page);
+        }
+        CutPage[] next = {null};
+        Countdown both = new Countdown(() -> {
+            if (next[0] == null) {
+                done.accept(state);
+            } else {
+                take(next[0]);
+            }
+        });
+        if (state == null || received < state.length) {
+            Runnable arrived = both.part();
+            ask(following -> {
+                next[0] = following;
+                arrived.run();
+            });
+        }
+        if (page.count() > 0) {
+            stage(page, both.part());
+        }
+        both.start();
+    }
+
+    private void gather(CutPage page) {
+        if (state == null) {
+            state = new byte[page.stateLength()];
+            stream.account().shared().memory().charge(state.length);
+            round.atEnd(() -> {
+                stream.account().shared().memory().charge(-state.length);
+                state = null;
+            });
+        }
+        System.arraycopy(page.state(), 0, state, received, page.state().length);
+        received += page.state().length;
+    }
+
+    private void stage(CutPage page, Runnable next) {
+        byte[] record = CutRecord.messages(stream.id(), last, page.messages());
+        int cost = record.length + page.count() * StreamWriter.STORING_OVERHEAD;
+        boolean free = replacesOthers();
+        Waiter waiter = round.waiter(error -> {
+            writing = false;
+            if (error == null) {
+                last = page.last();
+                staged += page.count();
+                round.advance();
+                next.run();
+            } else {
+                size.shrink();
+                round.end(Stall.ofLimit(error));
+            }
+        });
+        writing = true;
+        if (free) {
+            stream.writeBeyondStorageLimit(record, cost, waiter);
+        } else {
+            stream.write(record, cost, waiter);
+        }
+    }
+
+    /**
+     * Whether the standby already holds as much as it will after the cut. Further pages then pass the account's limit,
+     * because only the whole cut frees the room that they need. Abandoned cuts cannot pile up beyond twice that size.
+     */
+    private boolean replacesOthers() {
+        StandbyState standby = machine.features().standby();
+        StreamStore store = machine.store();
+        boolean countsMore = store.sizeOf(0, 0, 0) > offer.emptyBytes();
+        long after = offer.bytes() + (countsMore ? store.state().messages() * StreamWriter.STORING_OVERHEAD : 0);
+        if (store.bytes() < after || standby.keepsHistory(machine.config())) {
+            return false;
+        }
+        long uncommitted =
+                last > standby.cut().last() ? store.bytesBetween(standby.cut().last() + 1, last) : 0;
+        return uncommitted <= 2 * Math.max(after, store.bytes() - uncommitted);
+    }
+
+    /** Whether a page may still reach the log, unknown to the origin's feed. It says so once. */
+    boolean takeDoubt() {
+        boolean doubt = writing;
+        writing = false;
+        return doubt;
+    }
+
+    long last() {
+        return last;
+    }
+
+    long lag() {
+        return offer.newMessages() - staged;
+    }
+
+    long heardAt() {
+        return heardAt;
+    }
+}

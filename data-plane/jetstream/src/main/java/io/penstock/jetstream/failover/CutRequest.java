@@ -1,0 +1,26 @@
+package io.penstock.jetstream.failover;
+
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+
+/**
+ * A standby asks its origin for the next cut.
+ *
+ * @param session changes when the standby may hold messages that the origin's feed does not know of
+ * @param cut the id of the standby's last cut
+ * @param last the standby's last sequence, with the staged messages
+ * @param lastId the sequence up to which it has the message ids
+ * @param urgent whether the cut must follow all that the origin has begun to write, and must not wait for a change
+ */
+record CutRequest(
+        String standby, long session, long cut, long last, long lastId, boolean allConsumers, boolean urgent) {
+
+    ByteWriter write(ByteWriter out) {
+        out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);
+        return out.bool(allConsumers).bool(urgent);
+    }
+
+    static CutRequest read(ByteReader in) {
+        return new CutRequest(in.text(), in.int64(), in.int64(), in.varint(), in.varint(), in.bool(), in.bool());
+    }
+}

@@ -1,0 +1,274 @@
+package io.penstock.jetstream.failover;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.Countdown;
+import io.penstock.jetstream.sourcing.Progress;
+import io.penstock.jetstream.sourcing.SourceLinks;
+import io.penstock.jetstream.sourcing.Stall;
+import io.penstock.jetstream.state.Cut;
+import io.penstock.jetstream.state.CutRecord;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.CutConsumers;
+import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Takes one cut in each round of a standby: asks for it, checks it, has it fetched, and commits it. Owned by the loop. */
+final class CutTaker {
+    private static final long ANSWER_NANOS = CutFeed.HOLD_NANOS + LetterCalls.TIMEOUT_NANOS;
+    private static final long MIN_PAUSE_NANOS = 50_000_000L;
+    private static final long MAX_PAUSE_NANOS = 5_000_000_000L;
+
+    /** The pause after a cut keeps its state, without the messages, below 4 MB a second. */
+    private static final long PAUSE_NANOS_PER_BYTE = 250;
+
+    private static final long MISSING_RETRY_NANOS = 10_000_000_000L;
+
+    /** A standby keeps up while its cuts are at most so far apart. */
+    private static final long KEEPS_UP_NANOS = 2_000_000_000L;
+
+    private record Asked(Round round, Urgency urgency, CutRequest request, long time) {}
+
+    private final StreamLeader stream;
+    private final StreamMachine machine;
+    private final StandbyState state;
+    private final GroupLoop loop;
+    private final PageSize pageSize = new PageSize();
+    private final HandOvers handOvers;
+    private long session;
+
+    /** That of the last offer, until it is committed; else null. */
+    private CutFetch fetch;
+
+    private boolean transferring;
+    private boolean tookCut;
+    private long pauseNanos;
+    private long originLast;
+
+    /** When the origin took its last offer, and when it last had the committed state; nanoseconds since the epoch. */
+    private long offeredAt;
+
+    private long confirmedAt;
+
+    /** By the steady clock; {@link Long#MIN_VALUE} for never. */
+    private long heardAt = Long.MIN_VALUE;
+
+    private long retryMissingAt = Long.MIN_VALUE;
+
+    CutTaker(StreamLeader stream) {
+        this.stream = stream;
+        this.machine = stream.machine();
+        this.state = machine.features().standby();
+        this.loop = stream.group().loop();
+        this.handOvers = new HandOvers(stream);
+    }
+
+    void take(Round round, Urgency urgency) {
+        if (!state.stopped().isEmpty()) {
+            round.end(Round.stall(Stall.Reason.ORIGIN_RECREATED, state.stopped()));
+        } else if (isTrimDue()) {
+            byte[] trim = CutRecord.trim(stream.id(), stream.group().mayExpire());
+            Waiter next = round.required(() -> take(round, urgency));
+            if (machine.isVolatile()) {
+                stream.write(trim, 0, next);
+            } else {
+                // It makes room, so it must pass while the disk is full.
+                stream.group().propose(machine.account(), trim, next);
+            }
+        } else {
+            ask(round, urgency);
+        }
+    }
+
+    private void ask(Round round, Urgency urgency) {
+        if (session == 0 || (fetch != null && fetch.takeDoubt())) {
+            session = CutFeed.newId(stream);
+        }
+        boolean allConsumers = isRetryDue()
+                || (urgency == Urgency.PROMOTION && !state.missingConsumers().isEmpty());
+        CutRequest request = new CutRequest(
+                stream.name(),
+                session,
+                state.cut().id(),
+                machine.store().state().lastSequence(),
+                Cut.lastIdOf(machine),
+                allConsumers,
+                urgency != Urgency.NONE);
+        Asked asked = new Asked(round, urgency, request, loop.now());
+        round.ask(FailoverService.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
+    }
+
+    private void answered(Asked asked, ByteReader answer) {
+        Round round = asked.round;
+        heardAt = loop.steady();
+        switch (CutAnswer.read(answer)) {
+            case CutAnswer.Preparing _ -> ask(round, asked.urgency);
+            case CutAnswer.Unchanged(long heldNanos, boolean more) -> {
+                confirm(round, asked.time + heldNanos, 0);
+                if (more && !isTrimDue() && !isRetryDue() && round.origin().equals(Round.originOf(stream))) {
+                    round.awaitMore(ANSWER_NANOS, next -> answered(asked, next));
+                } else {
+                    round.end(null);
+                }
+            }
+            case CutAnswer.Offer offer -> {
+                offeredAt = asked.time + offer.heldNanos();
+                transferring = true;
+                round.atEnd(() -> transferring = false);
+                check(round, offer.origin(), asked.urgency, () -> {
+                    fetch = new CutFetch(
+                            stream,
+                            round,
+                            pageSize,
+                            asked.request.last(),
+                            offer,
+                            cut -> admit(round, asked.request, asked.urgency, cut));
+                    fetch.start();
+                });
+            }
+        }
+    }
+
+    private boolean isTrimDue() {
+        return CutRecord.isTrimDue(machine, stream.group().mayExpire() ? loop.now() : 0);
+    }
+
+    /** Whether to ask for the missing consumers again. */
+    private boolean isRetryDue() {
+        return !state.missingConsumers().isEmpty() && loop.steady() >= retryMissingAt;
+    }
+
+    private void check(Round round, Provenance origin, Urgency urgency, Runnable next) {
+        originLast = Math.max(originLast, origin.last());
+        String damage = origin.damage(machine);
+        if (damage != null) {
+            String reason = damage + ", so the mirror keeps its last state: promote it, or create it again";
+            Runnable end = () -> round.end(Round.stall(Stall.Reason.ORIGIN_RECREATED, reason));
+            if (state.takesCuts()) {
+                stream.write(CutRecord.stop(stream.id(), reason), 0, round.required(end));
+            } else {
+                end.run();
+            }
+        } else if (origin.identity().equals(state.origin()) && origin.lost() == state.originLost()) {
+            next.run();
+        } else {
+            // The record may change what the standby must ask for.
+            stream.write(
+                    CutRecord.follow(stream.id(), origin.identity(), origin.lost()),
+                    0,
+                    round.required(() -> ask(round, urgency)));
+        }
+    }
+
+    private void admit(Round round, CutRequest request, Urgency urgency, byte[] cut) {
+        ByteReader in = new ByteReader(cut);
+        var _ = CutHead.read(in);
+        CutConsumers consumers = CutConsumers.read(in);
+        List<ConsumerState> changed = consumers.changed().keySet().stream()
+                .map(name -> consumers.decode(name, 0))
+                .toList();
+        if (consumers.whole()) {
+            retryMissingAt = loop.steady() + MISSING_RETRY_NANOS;
+        }
+        Runnable commit =
+                () -> takePlaces(round, changed, refused -> commit(round, request, refused, StatePart.split(cut)));
+        if (urgency == Urgency.PROMOTION) {
+            commit.run();
+        } else {
+            handOvers.await(round, changed, consumers.obsolete(machine.consumerTable()), commit);
+        }
+    }
+
+    /** Takes room for the new consumers. One that the account has no room for must not hold up the messages. */
+    private void takePlaces(Round round, List<ConsumerState> changed, Consumer<Map<String, String>> next) {
+        Map<String, String> refused = new TreeMap<>();
+        Countdown all = new Countdown(() -> round.run(() -> next.accept(refused)));
+        for (ConsumerState consumer : changed) {
+            if (machine.consumer(consumer.name()) == null && ConsumerRules.isPooled(consumer.config())) {
+                Runnable decided = all.part();
+                Consumer<AccountQuotas.Hold> granted = hold -> {
+                    round.atEnd(hold::release);
+                    decided.run();
+                };
+                stream.account().quotas().addConsumer(machine.config(), granted, error -> {
+                    refused.put(consumer.name(), error.description());
+                    decided.run();
+                });
+            }
+        }
+        all.start();
+    }
+
+    private void commit(Round round, CutRequest request, Map<String, String> refused, List<StatePart> parts) {
+        StatePart part = parts.getFirst();
+        if (!part.isLast()) {
+            Runnable next = () -> commit(round, request, refused, parts.subList(1, parts.size()));
+            stream.write(CutRecord.part(stream.id(), part), 0, round.required(next));
+            return;
+        }
+        byte[] record = CutRecord.commit(stream.id(), request.cut(), fetch.last(), offeredAt, refused, part);
+        stream.write(record, 0, round.required(() -> {
+            if (!tookCut && state.config().retention() != RetentionPolicy.LIMITS) {
+                // A mirror that became a standby has left a durable consumer, which would keep finished jobs.
+                stream.feature(SourceLinks.class).deleteConsumers();
+            }
+            tookCut = true;
+            confirm(
+                    round,
+                    offeredAt,
+                    Math.clamp(part.total() * PAUSE_NANOS_PER_BYTE, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
+            round.end(null);
+        }));
+    }
+
+    private void confirm(Round round, long time, long pause) {
+        fetch = null;
+        confirmedAt = time;
+        pauseNanos = pause;
+        round.advance();
+    }
+
+    /** How long to wait after a successful round. */
+    long pauseNanos() {
+        return pauseNanos;
+    }
+
+    boolean isTransferring() {
+        return transferring;
+    }
+
+    long cutAt() {
+        return confirmedAt == 0 ? state.cutAt() : confirmedAt;
+    }
+
+    long originLast() {
+        return originLast;
+    }
+
+    boolean keepsUp() {
+        return offeredAt - cutAt() <= KEEPS_UP_NANOS;
+    }
+
+    Progress progress(Stall stall) {
+        long heard = fetch == null ? heardAt : Math.max(heardAt, fetch.heardAt());
+        boolean known = heard != Long.MIN_VALUE;
+        return new Progress(
+                known && stall == null,
+                fetch == null ? 0 : fetch.lag(),
+                cutAt(),
+                known ? loop.steady() - heard : -1,
+                stall);
+    }
+}

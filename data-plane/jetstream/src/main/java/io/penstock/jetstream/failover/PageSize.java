@@ -1,0 +1,39 @@
+package io.penstock.jetstream.failover;
+
+/** Fits the size of a cut's pages, and the time allowed for one, to the link. Pure. */
+final class PageSize {
+    private static final long AIM_NANOS = 1_000_000_000L;
+    private static final long MIN_TIMEOUT_NANOS = 3_000_000_000L;
+    private static final long MAX_TIMEOUT_NANOS = 96_000_000_000L;
+
+    private int bytes = CutPage.MIN_BYTES;
+    private long timeoutNanos = MIN_TIMEOUT_NANOS;
+
+    int bytes() {
+        return bytes;
+    }
+
+    long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    void arrived(int length, long nanos) {
+        if (nanos > AIM_NANOS) {
+            bytes = Math.max(CutPage.MIN_BYTES, bytes / 2);
+        } else if (length >= bytes && nanos < AIM_NANOS / 2) {
+            bytes = Math.min(CutPage.MAX_BYTES, bytes * 2);
+        }
+        timeoutNanos =
+                Math.clamp(Math.max(4 * nanos, timeoutNanos - timeoutNanos / 16), MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS);
+    }
+
+    /** A page has at least one message, which may take longer than was allowed. */
+    void timedOut() {
+        shrink();
+        timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, 2 * timeoutNanos);
+    }
+
+    void shrink() {
+        bytes = CutPage.MIN_BYTES;
+    }
+}

@@ -1,0 +1,285 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.consumer.CutConsumers;
+import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.header.MessageBytes;
+import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamState;
+import io.penstock.storage.StreamStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The records with which a standby takes {@link Cut}s, and what its promotion does with them. A record that does not
+ * continue from the standby's state has no effect, and its result is {@link ApplyResult.Status#ABSENT}.
+ */
+public final class CutRecord {
+    private static final int FOLLOW = 1;
+    private static final int STOP = 2;
+    private static final int MESSAGES = 3;
+    private static final int PART = 4;
+    private static final int COMMIT = 5;
+    private static final int TRIM = 6;
+
+    private CutRecord() {}
+
+    /** From now on the standby applies no rule of its own, and copies only the stream of this identity. */
+    public static byte[] follow(long stream, String identity, long lost) {
+        return begin(stream, FOLLOW).text(identity).varint(lost).toBytes();
+    }
+
+    public static byte[] stop(long stream, String reason) {
+        return begin(stream, STOP).text(reason).toBytes();
+    }
+
+    /** Stages messages of the next cut, encoded by {@link StreamCopy#addMessage}, behind the standby's last sequence. */
+    public static byte[] messages(long stream, long last, byte[] messages) {
+        return begin(stream, MESSAGES)
+                .varint(last)
+                .raw(messages, 0, messages.length)
+                .toBytes();
+    }
+
+    /** Stages a part of a large cut. */
+    public static byte[] part(long stream, StatePart part) {
+        return withPart(begin(stream, PART), part);
+    }
+
+    /**
+     * Applies a cut with its last part.
+     *
+     * @param base the id of the standby's cut so far
+     * @param last the standby's last sequence, with the staged messages
+     * @param refused the new consumers that the account has no room for, each with the reason
+     */
+    public static byte[] commit(
+            long stream, long base, long last, long time, Map<String, String> refused, StatePart part) {
+        ByteWriter out =
+                begin(stream, COMMIT).int64(base).varint(last).varint(time).varint(refused.size());
+        refused.forEach((name, reason) -> out.text(name).text(reason));
+        return withPart(out, part);
+    }
+
+    /** Applies the standby's limits to a slice of its extra history, and counts its gap again. */
+    public static byte[] trim(long stream, boolean byAge) {
+        return begin(stream, TRIM).bool(byAge).toBytes();
+    }
+
+    /** @param now 0 to ignore the age of messages */
+    public static boolean isTrimDue(StreamMachine stream, long now) {
+        StandbyState standby = stream.features().standby();
+        return standby.config() != null
+                && (standby.needsCount(stream.store())
+                        || (standby.history().messages() > 0 && new CutRemovals(stream).isTrimDue(now)));
+    }
+
+    private static ByteWriter begin(long stream, int operation) {
+        return new ByteWriter(64).u8(RecordType.CUT.code()).varint(stream).u8(operation);
+    }
+
+    private static byte[] withPart(ByteWriter out, StatePart part) {
+        byte[] encoded = part.encode();
+        return out.raw(encoded, 0, encoded.length).toBytes();
+    }
+
+    static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
+        StandbyState standby = stream.features().standby();
+        int operation = in.u8();
+        if (!StreamRole.of(stream.config()).isStandby()
+                || stream.config().sealed()
+                || !(standby.takesCuts() || operation == FOLLOW)) {
+            return ApplyResult.Status.ABSENT;
+        }
+        stream.messages().touched();
+        if (operation == FOLLOW) {
+            applyFollow(stream, in.text(), in.varint());
+            return ApplyResult.Status.DONE;
+        }
+        boolean counted = !standby.needsCount(stream.store());
+        standby.history().recount(stream.store());
+        ApplyResult result = ApplyResult.Status.DONE;
+        switch (operation) {
+            case STOP -> standby.stop(in.text());
+            case MESSAGES -> result = stage(stream, in);
+            case PART -> result = ApplyResult.Status.found(addPart(stream, in));
+            case COMMIT -> result = ApplyResult.Status.found(applyCommit(stream, in));
+            case TRIM -> new CutRemovals(stream).trim(in.bool() ? now : 0);
+            default -> throw new IllegalStateException("cut record of a newer version");
+        }
+        if (operation == COMMIT || !counted) {
+            standby.count(stream.store());
+        } else {
+            standby.history().counted(stream.store());
+        }
+        return result;
+    }
+
+    private static void applyFollow(StreamMachine stream, String identity, long lost) {
+        stream.features().standby().follow(identity, lost);
+        notePosition(stream);
+        stream.retention().abandon();
+        stream.messages().expiry().unread(0, 0);
+    }
+
+    /** A backup keeps this position, so that a restored standby knows its origin. */
+    private static void notePosition(StreamMachine stream) {
+        StreamState state = stream.store().state();
+        long last = state.lastSequence();
+        String origin = stream.features().standby().origin();
+        stream.features()
+                .positions()
+                .put(new SourcePosition(Source.MIRROR_KEY, origin, last, state.lastTimestampNanos(), last));
+    }
+
+    private static ApplyResult stage(StreamMachine stream, ByteReader in) {
+        if (in.varint() != stream.store().state().lastSequence()) {
+            return ApplyResult.Status.ABSENT;
+        }
+        MessageBytes message = new MessageBytes();
+        List<PublishResult> republished = new ArrayList<>(0);
+        int taken = 0;
+        for (; in.hasMore(); taken++) {
+            long sequence = in.varint();
+            long time = in.varint();
+            String subject = in.latin();
+            message.read(in);
+            if (stream.config().republish() != null) {
+                PublishResult result = new PublishResult();
+                result.stored = true;
+                result.sequence = sequence;
+                result.timestamp = time;
+                result.subject = subject;
+                result.previousOnSubject = stream.messages().lastOn(subject);
+                result.headers = message.copyHeaders();
+                result.payload = message.copyPayload();
+                republished.add(result);
+            }
+            stream.messages().append(sequence, time, subject, message);
+            stream.listener().stored(sequence, subject);
+        }
+        notePosition(stream);
+        return new SourcedRecord.Result(taken, null, republished);
+    }
+
+    private static boolean addPart(StreamMachine stream, ByteReader in) {
+        StatePart part = StatePart.decode(in);
+        boolean fits = stream.features().parts.accepts(part);
+        if (fits) {
+            stream.features().parts.add(part);
+        }
+        return fits;
+    }
+
+    private static boolean applyCommit(StreamMachine stream, ByteReader in) {
+        if (in.int64() != stream.features().standby().cut().id()
+                || in.varint() != stream.store().state().lastSequence()) {
+            return false;
+        }
+        long time = in.varint();
+        Map<String, String> refused = new HashMap<>();
+        for (long left = in.varint(); left > 0; left--) {
+            refused.put(in.text(), in.text());
+        }
+        boolean whole = addPart(stream, in);
+        if (whole) {
+            take(stream, time, refused, new ByteReader(stream.features().parts.take()));
+        }
+        return whole;
+    }
+
+    private static void take(StreamMachine stream, long time, Map<String, String> refused, ByteReader in) {
+        StandbyState standby = stream.features().standby();
+        CutHead before = standby.cut();
+        CutHead head = CutHead.read(in);
+        CutConsumers consumers = CutConsumers.read(in);
+        standby.took(head, time, in.block());
+        if (head.last() > stream.store().state().lastSequence()) {
+            stream.store().skip(head.last(), head.lastTime());
+        }
+        new CutRemovals(stream).apply(new ByteReader(in.block()), before.last());
+        stream.consumerRecords().take(consumers, refused);
+        stream.messages().lastMessageId(in.text());
+        stream.intake().dedupe().takeChanges(before.id() == 0, in);
+        if (in.bool()) {
+            stream.messages().expiry().clear();
+            stream.features().schedules().clear();
+        }
+        stream.messages().expiry().takeChanges(in);
+        stream.features().schedules().takeChanges(in);
+        while (in.hasMore()) {
+            standby.putDormant(in.text(), in.block());
+        }
+        notePosition(stream);
+        // The leader counts the stream's memory again.
+        stream.listener().skipped(head.last());
+    }
+
+    /**
+     * Gives a standby that has just been promoted the state of its last cut. Without a cut it keeps all that it has.
+     *
+     * @return the configuration whose rules its messages obey
+     */
+    static StreamConfig promote(StreamMachine stream, StreamConfig asStandby) {
+        StandbyState standby = stream.features().standby();
+        StreamStore store = stream.store();
+        StreamConfig obeyed = standby.config();
+        var _ = stream.features().parts.take();
+        if (obeyed == null) {
+            stream.messages().expiry().clear();
+            if (stream.config().allowMsgTtl()) {
+                stream.messages()
+                        .expiry()
+                        .unread(store.state().firstSequence(), store.state().lastSequence());
+            }
+            obeyed = asStandby.toBuilder().maxMsgsPerSubject(-1).build();
+        } else {
+            standby.history().recount(store);
+            standby.count(store);
+            if (store.state().lastSequence() > standby.cut().last()) {
+                stream.messages()
+                        .purgeRange(
+                                SubjectFilter.ALL,
+                                standby.cut().last() + 1,
+                                store.state().lastSequence());
+            }
+            if (standby.gap() > 0) {
+                stream.features().schedules().removeGone(0, Long.MAX_VALUE, sequence -> store.storedSize(sequence) > 0);
+            }
+            stream.consumerRecords()
+                    .resumeCopies(
+                            standby.history().messages() > 0 ? standby.cut().first() - 1 : 0);
+            wake(stream, standby);
+        }
+        standby.promoted();
+        return obeyed;
+    }
+
+    private static void wake(StreamMachine stream, StandbyState standby) {
+        FeatureState features = stream.features();
+        features.positions().clear();
+        for (StateKind kind : Cut.DORMANT) {
+            byte[] encoded = standby.dormant(kind.name());
+            // Schemas that were bound to the standby stay, because the control plane counts their generations.
+            if (encoded != null && !features.has(kind)) {
+                features.of(kind).decode(new ByteReader(encoded));
+            }
+        }
+        if (features.has(StateKind.SCHEMAS)) {
+            stream.listener().schemasChanged();
+        }
+        ByteReader unfinished = new ByteReader(standby.dormant(Cut.UNFINISHED));
+        stream.messages().expiry().unread(unfinished.varint(), unfinished.varint());
+        stream.retention().decode(unfinished);
+    }
+}

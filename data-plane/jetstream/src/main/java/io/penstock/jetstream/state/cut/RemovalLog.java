@@ -1,0 +1,116 @@
+package io.penstock.jetstream.state.cut;
+
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StreamStore;
+
+/**
+ * The {@link Removal}s that one standby has not confirmed. A scan of the store finds those from before the log began. It
+ * is not replicated. Owned by the loop.
+ */
+public final class RemovalLog {
+    /** Beyond this, not counting the scan's entries, the log gives up and a new one must scan again. */
+    public static final int MAX_BYTES = 4 << 20;
+
+    private static final int SCANNED_PER_SLICE = 16_384;
+
+    /** A lookup in the store costs as much as passing so many sequences. */
+    private static final int LOOKUP_COST = 16;
+
+    private final long scanEnd;
+    private long scanned;
+    private ByteWriter entries = new ByteWriter(16);
+    private int scanBytes;
+    private boolean overflown;
+
+    /** The standby has no message above this sequence. */
+    private long horizon;
+
+    /** Adjacent removals of one cause are joined here before they are written. Null for none. */
+    private Removal.Cause runCause;
+
+    private long runFrom;
+    private long runTo;
+
+    public RemovalLog(long horizon) {
+        this.horizon = horizon;
+        this.scanEnd = horizon;
+    }
+
+    void add(Removal.Cause cause, long from, long to, SubjectFilter filter) {
+        long end = Math.min(to, horizon);
+        overflown |= entries.length() - scanBytes > MAX_BYTES;
+        if (from > end || overflown) {
+            return;
+        }
+        if (filter.isAll() && cause == runCause && from == runTo + 1) {
+            runTo = end;
+            return;
+        }
+        endRun();
+        if (filter.isAll()) {
+            runCause = cause;
+            runFrom = from;
+            runTo = end;
+        } else {
+            Removal.write(entries, cause, from, end, filter);
+        }
+    }
+
+    private void endRun() {
+        if (runCause != null) {
+            Removal.write(entries, runCause, runFrom, runTo, SubjectFilter.ALL);
+            runCause = null;
+        }
+    }
+
+    /** Scans one slice of the store; returns whether more is left. */
+    public boolean scan(StreamStore store) {
+        endRun();
+        int before = entries.length();
+        for (long left = SCANNED_PER_SLICE; left > 0 && scanned < scanEnd; left -= LOOKUP_COST) {
+            long from = scanned + 1;
+            long held = store.nextSequence(SubjectFilter.ALL, from, scanEnd);
+            if (held == from) {
+                scanned = Math.min(scanEnd, from + left);
+                store.deleted(from, scanned, missing -> {
+                    scanned = missing - 1;
+                    return false;
+                });
+                left -= scanned - from;
+            } else {
+                scanned = held == 0 ? scanEnd : held - 1;
+                Removal.write(entries, Removal.Cause.DISCARDED, from, scanned, SubjectFilter.ALL);
+            }
+        }
+        scanBytes += entries.length() - before;
+        return scanned < scanEnd;
+    }
+
+    /** Returns the entries for a cut that ends at this sequence. They stay until {@link #confirm}. */
+    public byte[] cutAt(long last) {
+        assert scanned == scanEnd && !overflown;
+        horizon = last;
+        endRun();
+        return entries.toBytes();
+    }
+
+    /** Drops as many bytes as {@link #cutAt} returned. */
+    public void confirm(int bytes) {
+        entries = new ByteWriter(16).raw(entries.array(), bytes, entries.length() - bytes);
+        scanBytes = 0;
+    }
+
+    public boolean isEmpty() {
+        return entries.length() == 0 && runCause == null;
+    }
+
+    /** Whether it has missed removals. */
+    public boolean overflown() {
+        return overflown;
+    }
+
+    public long memoryBytes() {
+        return entries.array().length;
+    }
+}

@@ -1,0 +1,57 @@
+package io.penstock.jetstream.state.cut;
+
+import io.penstock.protocol.SubjectFilter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Passes a stream's removals to the logs of its standbys. It is not replicated. Owned by the loop. */
+public final class RemovalLogs {
+    /** Every replica remembers so many erasures, because a scan cannot tell them from other removals. */
+    public static final int MAX_ERASURES = 1_024;
+
+    private final List<RemovalLog> logs = new ArrayList<>(0);
+
+    /** Null until the first erasure. */
+    private ArrayDeque<Long> erasures;
+
+    /** @param horizon the standby's last sequence */
+    public RemovalLog open(long horizon) {
+        RemovalLog log = new RemovalLog(horizon);
+        if (erasures != null) {
+            erasures.forEach(sequence -> log.add(Removal.Cause.ERASED, sequence, sequence, SubjectFilter.ALL));
+        }
+        logs.add(log);
+        return log;
+    }
+
+    public void close(RemovalLog log) {
+        logs.remove(log);
+    }
+
+    public boolean isEmpty() {
+        return logs.isEmpty();
+    }
+
+    public void removed(Removal.Cause cause, long sequence) {
+        if (cause == Removal.Cause.ERASED) {
+            erasures = erasures == null ? new ArrayDeque<>() : erasures;
+            if (erasures.size() == MAX_ERASURES) {
+                erasures.remove();
+            }
+            erasures.add(sequence);
+        }
+        removed(cause, sequence, sequence, SubjectFilter.ALL);
+    }
+
+    public void removed(Removal.Cause cause, long from, long to, SubjectFilter filter) {
+        for (int i = 0; i < logs.size(); i++) {
+            logs.get(i).add(cause, from, to, filter);
+        }
+    }
+
+    /** The logs are charged by their owners. */
+    public long memoryBytes() {
+        return erasures == null ? 0 : 24L * erasures.size();
+    }
+}

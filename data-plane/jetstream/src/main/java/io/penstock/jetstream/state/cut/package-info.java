@@ -1,0 +1,2 @@
+/** What an origin and its standby keep between two cuts. Pure. */
+package io.penstock.jetstream.state.cut;

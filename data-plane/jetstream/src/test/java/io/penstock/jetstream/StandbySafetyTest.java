@@ -1,0 +1,287 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.failover.CutFeeds;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.CutRecord;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamCopy;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.FrozenMessages;
+import io.penstock.storage.StoredMessage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an exact copy must not copy. */
+class StandbySafetyTest extends TestingFailover {
+    private static final String QUEUE = ",'retention':'workqueue'";
+    private static final String DEAD_LETTERS = "'metadata':{'penstock.dead_letter_subject':'dead'}";
+
+    private void assertStopped(String why, String... kept) {
+        regions.run(10 * SECOND);
+        eastRegion.restart();
+        settle();
+        assertThat(east.info("M").at("/failover/stopped").asBoolean()).isTrue();
+        assertThat(east.info("M").at("/failover/error").asText()).contains(why);
+        failOver();
+        assertThat(payloads(eastRegion, "M")).containsExactly(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOriginCreatedAgainByAClockThatIsBehindRemovesNoJob(boolean olderOrigin) {
+        regions.gateways.olderOrigins = olderOrigin;
+        mirrored("S", QUEUE);
+        publish(west, 1, 1);
+        settle();
+        west.ok("STREAM.DELETE.S", "");
+        regions.get(1).loops.skew = -60 * SECOND;
+        north.stream("S", "'subjects':['s.>'],'first_seq':10" + QUEUE);
+        assertThat(machine(regions.get(1), "S").created())
+                .isLessThan(machine(eastRegion, "M").store().timestampOf(1));
+        regions.run(10 * SECOND);
+        regions.gateways.olderOrigins = false;
+        regions.run(10 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("1");
+        assertThat(east.info("M").at("/failover/stopped").asBoolean()).isEqualTo(!olderOrigin);
+    }
+
+    @Test
+    void anOriginThatLosesAMessageStopsItsStandby() {
+        mirrored("S", "");
+        publish(west, 1, 2);
+        settle();
+        StreamLeader origin = StreamLeader.of(machine(westRegion, "S"));
+        origin.group()
+                .loop()
+                .execute(() ->
+                        origin.group().propose(RecordType.MESSAGES_LOST, origin.id(), new byte[] {1}, Waiter.NOBODY));
+        assertStopped("lost messages to damage", "1", "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anOriginThatHasGoneBackStopsItsStandby(int publishedSince) {
+        mirrored("S", "");
+        publish(west, 1, 1);
+        settle();
+        regions.cut(eastRegion);
+        // The standby gets a message that the origin does not remember.
+        ByteWriter page = new ByteWriter(64);
+        StreamCopy.addMessage(page, new StoredMessage(2, regions.loop.now(), "s.a", new byte[0], new byte[] {'x'}));
+        StreamLeader standby = StreamLeader.of(machine(eastRegion, "M"));
+        standby.group()
+                .loop()
+                .execute(() -> standby.write(CutRecord.messages(standby.id(), 1, page.toBytes()), 0, Waiter.NOBODY));
+        westRegion.restart();
+        regions.run(20 * SECOND);
+        publish(west, 2, 1 + publishedSince);
+        regions.heal();
+        assertStopped("lost its latest messages", "1");
+    }
+
+    @Test
+    void aSecondStandbyFollowsThePromotedOne() {
+        mirrored("S", QUEUE);
+        north.stream("SECOND", mirrorOf("S"));
+        west.consumer("S", "c", "");
+        publish(west, 1, 2);
+        settle();
+        failOver();
+        publish(east, 3, 3);
+        work(east, "S.c", 1);
+        regions.run(6 * SECOND);
+        assertThat(payloads(regions.get(1), "SECOND")).containsExactly("2", "3");
+    }
+
+    @Test
+    void aSecondStandbyThatWasAheadKeepsWhatItHas() {
+        mirrored("S", QUEUE);
+        north.stream("SECOND", mirrorOf("S"));
+        regions.cut(eastRegion);
+        publish(west, 1, 1);
+        regions.run(6 * SECOND);
+        east.ok("STREAM.PROMOTE.M", "");
+        regions.heal();
+        regions.run(6 * SECOND);
+        assertThat(north.info("SECOND").at("/failover/error").asText()).contains("never had");
+        assertThat(payloads(regions.get(1), "SECOND")).containsExactly("1");
+    }
+
+    private void terminate(TestingRegions.Client client) {
+        client.request(pull(client, "S.c", 1).getFirst().reply(), "+TERM");
+    }
+
+    /** Lets the request that waits at the origin end first. */
+    private void deafen(String origin) {
+        regions.gateways.deaf.add(origin);
+        regions.run(32 * SECOND);
+    }
+
+    @Test
+    void aRewoundConsumersDeadLetterIsNotTakenForAnEarlierOne() {
+        mirrored("S", QUEUE);
+        north.stream("DEAD", "'subjects':['dead']");
+        west.consumer("S", "c", DEAD_LETTERS);
+        publish(west, 1, 3);
+        terminate(west);
+        settle();
+        deafen("S");
+        terminate(west);
+        settle();
+        failOver();
+        assertThat(work(east, "S.c", 1)).containsExactly("2");
+        terminate(east);
+        settle();
+        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1", "2", "3");
+    }
+
+    private void queueWithDeadLetters() {
+        mirrored("S", QUEUE);
+        west.stream("NEXT", "'subjects':['dead']");
+        east.stream("NEXT_M", mirrorOf("NEXT"));
+        west.consumer("S", "c", DEAD_LETTERS);
+        publish(west, 1, 1);
+        settle();
+    }
+
+    @Test
+    void aDeadLetterStaysUntilTheReceiversStandbyHasIt() {
+        queueWithDeadLetters();
+        deafen("NEXT");
+        terminate(west);
+        assertHandedOverLater();
+    }
+
+    @Test
+    void aSourcedJobStaysUntilTheReceiversStandbyHasIt() {
+        mirrored("S", QUEUE);
+        west.stream("NEXT", "'subjects':['next']");
+        east.stream("NEXT_M", mirrorOf("NEXT"));
+        publish(west, 1, 1);
+        settle();
+        deafen("NEXT");
+        west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['next'],'sources':[{'name':'S'}]"));
+        assertHandedOverLater();
+    }
+
+    private void assertHandedOverLater() {
+        regions.run(4 * SECOND);
+        assertThat(List.of("S", "NEXT", "M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L, 1L, 0L);
+        regions.gateways.deaf.clear();
+        regions.run(8 * SECOND);
+        assertThat(List.of("M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aReceiversStandbyThatStaysBehindDoesNotStopTheSenders() {
+        queueWithDeadLetters();
+        deafen("NEXT");
+        terminate(west);
+        publish(west, 2, 2);
+        regions.run(20 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    @Test
+    void aRedrivenJobIsInAStandbyBeforeItsDeadLetterIsDeleted() {
+        queueWithDeadLetters();
+        terminate(west);
+        settle();
+        west.send("$JS.API.CONSUMER.REDRIVE.S.c", "{'all':true}");
+        for (int i = 0; i < 1_000 && !payloads(westRegion, "NEXT").isEmpty(); i++) {
+            regions.run(SECOND / 1_000);
+        }
+        assertThat(payloads(westRegion, "NEXT")).isEmpty();
+        failOver();
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+    }
+
+    @Test
+    void onlyAnErasureOverwritesTheStandbysBytes() throws IOException {
+        mirrored("S", "");
+        publish(west, 1, 2);
+        settle();
+        try (FrozenMessages before = machine(eastRegion, "M").store().freeze()) {
+            west.ok("STREAM.MSG.DELETE.S", "{'seq':1}");
+            west.ok("STREAM.MSG.DELETE.S", "{'seq':2,'no_erase':true}");
+            settle();
+            assertThat(east.messages("M")).isZero();
+            assertThat(before.next().sequence()).isEqualTo(2);
+        }
+    }
+
+    private void limit(long bytes, int consumers) {
+        regions.limit(new JetStreamLimits(bytes, bytes, -1, consumers, -1, -1, -1, false, Map.of())
+                .withPlan(true, Restriction.NONE));
+    }
+
+    @Test
+    void aFullAccountTakesACutThatFreesItsOwnRoomButNoneThatGrows() {
+        mirrored("S", QUEUE);
+        west.consumer("S", "c", "");
+        publish(west, 1, 2);
+        settle();
+        deafen("S");
+        publish(west, 3, 4);
+        limit(1, -1);
+        regions.gateways.deaf.clear();
+        regions.run(6 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2");
+        assertThat(east.info("M").at("/failover/error").asText()).contains("resource limits exceeded");
+        work(west, "S.c", 2);
+        settle();
+        assertThat(payloads(eastRegion, "M")).containsExactly("3", "4");
+    }
+
+    @Test
+    void aConsumerBeyondTheAccountsLimitIsMissedUntilThereIsRoom() {
+        limit(-1, 1);
+        mirrored("S", "");
+        west.consumer("S", "c", "");
+        publish(west, 1, 1);
+        settle();
+        assertThat(east.info("M").at("/failover/failed/0/consumer").asText()).isEqualTo("c");
+        assertThat(east.info("M").at("/failover/last_seq").asLong()).isOne();
+        limit(-1, 2);
+        regions.run(12 * SECOND);
+        assertThat(consumers("M")).containsExactly("c");
+        assertThat(east.info("M").get("failover").has("failed")).isFalse();
+    }
+
+    @Test
+    void anOriginFeedsABoundedNumberOfStandbys() {
+        west.stream("S", "");
+        for (int i = 0; i < CutFeeds.MAX_STANDBYS; i++) {
+            east.stream("M" + i, mirrorOf("S"));
+        }
+        settle();
+        east.stream("M", mirrorOf("S"));
+        settle();
+        assertThat(east.info("M").at("/failover/error").asText()).contains("64 other failover mirrors");
+        east.ok("STREAM.DELETE.M0", "");
+        regions.run(130 * SECOND);
+        assertThat(east.info("M").at("/failover/takes_cuts").asBoolean()).isTrue();
+    }
+
+    @Test
+    void anotherAccountGetsNoCut() {
+        mirrored("S", "");
+        publish(west, 1, 1);
+        TestingRegions.Client other = eastRegion.connect("B");
+        other.stream("M", mirrorOf("S"));
+        regions.run(6 * SECOND);
+        assertThat(other.messages("M")).isZero();
+        assertThat(other.info("M").at("/failover/error").asText()).isEqualTo("stream not found");
+    }
+}

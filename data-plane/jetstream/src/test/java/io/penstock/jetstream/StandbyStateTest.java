@@ -1,0 +1,261 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
+import static io.penstock.jetstream.TestingRegions.description;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.protocol.jetstream.GoTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A promoted standby has its origin's state, whatever its own settings were. */
+class StandbyStateTest extends TestingFailover {
+    private static final String QUEUE = ",'retention':'workqueue'";
+
+    /** The control plane gives a standby its origin's limits. */
+    private void withLimits(String limits, String more) {
+        west.stream("S", "'subjects':['s.>']," + limits + more);
+        east.stream("M", mirrorOf("S") + "," + limits);
+        settle();
+    }
+
+    private void promote() {
+        assertThat(east.ok("STREAM.PROMOTE.M", "").at("/config/metadata").has("penstock.skipped_sequences"))
+                .isFalse();
+    }
+
+    @Test
+    void aBurstOfQuickJobsDoesNotDropASlowOne() {
+        withLimits("'max_msgs':20", QUEUE);
+        west.consumer("S", "c", "'filter_subject':'s.a'");
+        west.json("s.slow", "slow");
+        for (int batch = 0; batch < 30; batch++) {
+            for (int i = 0; i < 10; i++) {
+                west.send("s.a", "quick");
+            }
+            pull(west, "S.c", 10).forEach(job -> west.send(job.reply(), "+ACK"));
+            regions.run(SECOND / 100);
+        }
+        promote();
+        assertThat(payloads(eastRegion, "M")).containsExactly("slow");
+    }
+
+    @Test
+    void aRaisedLimitFollows() {
+        withLimits("'max_msgs':10", QUEUE);
+        west.consumer("S", "c", "");
+        west.ok("STREAM.UPDATE.S", config("S", "'subjects':['s.>'],'max_msgs':1000" + QUEUE));
+        publish(west, 1, 50);
+        promote();
+        assertThat(pull(east, "S.c", 100)).hasSize(50);
+    }
+
+    @Test
+    void redrivenJobsAreDelivered() {
+        mirrored("S", QUEUE);
+        west.stream("DEAD", "'subjects':['dead']");
+        west.consumer("S", "c", "'metadata':{'penstock.dead_letter_subject':'dead'}");
+        publish(west, 1, 5);
+        pull(west, "S.c", 5).forEach(job -> west.request(job.reply(), "+TERM"));
+        settle();
+        west.ok("CONSUMER.REDRIVE.S.c", "{'all':true}");
+        settle();
+        assertThat(west.messages("DEAD") + west.messages("S")).isZero();
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
+    void onlyTheScheduleThatWasNotCancelledFires() {
+        mirrored("S", ",'allow_msg_schedules':true");
+        String at = "@at " + GoTime.format(regions.loop.now() + 20 * SECOND);
+        west.json("s.cancelled", "cancelled", "Nats-Schedule", at, "Nats-Schedule-Target", "s.a");
+        west.json("s.kept", "kept", "Nats-Schedule", at, "Nats-Schedule-Target", "s.a");
+        west.consumer("S", "c", "'filter_subject':'s.a'");
+        settle();
+        west.ok("STREAM.PURGE.S", "{'filter':'s.cancelled'}");
+        promote();
+        regions.run(30 * SECOND);
+        assertThat(work(east, "S.c", 9)).containsExactly("kept");
+    }
+
+    @Test
+    void keepsUpWithAQueueOfOneJobASubject() {
+        withLimits("'discard':'new','discard_new_per_subject':true,'max_msgs_per_subject':1", QUEUE);
+        west.consumer("S", "c", "");
+        for (int i = 1; i <= 40; i++) {
+            publish(west, i, i);
+            work(west, "S.c", 1);
+        }
+        west.json("s.b", "open");
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("open");
+    }
+
+    @Test
+    void theDuplicateWindowKeepsItsLength() {
+        mirrored("S", ",'duplicate_window':" + 3600 * SECOND);
+        west.json("s.a", "1", "Nats-Msg-Id", "A");
+        regions.run(126 * SECOND);
+        west.json("s.a", "2", "Nats-Msg-Id", "B");
+        promote();
+        assertThat(east.json("s.a", "1", "Nats-Msg-Id", "A").path("duplicate").asBoolean())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,0", "30,200"})
+    void anAtomicBatchOnASlowLinkIsPromotedWholeOrNotAtAll(int seconds, int promoted) {
+        mirrored("S", ",'allow_atomic':true");
+        regions.gateways.nanosPerByte = SECOND / 400_000;
+        String payload = "x".repeat(20_000);
+        for (int i = 1; i < 200; i++) {
+            west.send("s.a", payload, "Nats-Batch-Id", "b", "Nats-Batch-Sequence", Integer.toString(i));
+        }
+        west.json("s.a", payload, "Nats-Batch-Id", "b", "Nats-Batch-Sequence", "200", "Nats-Batch-Commit", "1");
+        regions.run(seconds * SECOND);
+        assertThat(east.messages("M")).isPositive();
+        failOver();
+        assertThat(east.messages("M")).isEqualTo(promoted);
+    }
+
+    @Test
+    void aConsumerOfTheLastValuesKeepsItsStart() {
+        mirrored("S", "");
+        west.json("s.b", "only");
+        publish(west, 1, 3);
+        west.consumer("S", "c", "'deliver_policy':'last_per_subject','filter_subject':'s.>'");
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("only", "3");
+    }
+
+    @Test
+    void aSealedStreamStaysSealed() {
+        mirrored("S", "");
+        publish(west, 1, 1);
+        west.ok("STREAM.UPDATE.S", config("S", "'subjects':['s.>'],'sealed':true"));
+        promote();
+        assertThat(description(east.json("s.a", "2"))).contains("sealed");
+        assertThat(east.messages("M")).isOne();
+    }
+
+    @Test
+    void aStandbyInMemoryCopiesAgainAfterARestart() {
+        withLimits("'storage':'memory'", QUEUE);
+        west.consumer("S", "c", "");
+        publish(west, 1, 3);
+        work(west, "S.c", 1);
+        settle();
+        eastRegion.restart();
+        regions.run(6 * SECOND);
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("2", "3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max_msgs", "max_msgs_per_subject"})
+    void longerLimitsKeepExtraHistoryButNoErasedMessage(String limit) {
+        west.stream("S", "'subjects':['s.>'],'" + limit + "':2");
+        east.stream("M", mirrorOf("S") + ",'" + limit + "':5");
+        west.consumer("S", "c", "");
+        for (int i = 1; i <= 8; i++) {
+            publish(west, i, i);
+            settle();
+        }
+        regions.cut(eastRegion);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':7}");
+        eastRegion.restart();
+        regions.heal();
+        settle();
+        assertThat(east.info("M").at("/failover/gap").asLong()).isZero();
+        promote();
+        assertThat(payloads(eastRegion, "M")).containsExactly("4", "5", "6", "8");
+        assertThat(work(east, "S.c", 9)).containsExactly("8");
+    }
+
+    @Test
+    void extraHistoryExpiresWhileTheOriginIsAwayAndNothingElseDoes() {
+        west.stream("S", "'subjects':['s.>'],'max_age':" + 10 * SECOND);
+        east.stream("M", mirrorOf("S") + ",'max_age':" + 30 * SECOND);
+        publish(west, 1, 1);
+        regions.run(12 * SECOND);
+        publish(west, 2, 2);
+        settle();
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2");
+        regions.cut(westRegion);
+        regions.run(60 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    @Test
+    void readersAndRepublishingOfAStandbyGoOnAndAChangedCopyComesBack() {
+        west.stream("S", "'subjects':['s.>']");
+        west.consumer("S", "c", "");
+        east.stream("M", mirrorOf("S") + ",'republish':{'src':'s.>','dest':'seen.>'}");
+        List<Message> seen = east.subscribe("seen.a");
+        east.consumer("M", "reader", "");
+        settle();
+        List<Message> read = east.send("$JS.API.CONSUMER.MSG.NEXT.M.reader", "1");
+        east.ok("CONSUMER.DELETE.M.c", "");
+        publish(west, 1, 1);
+        regions.run(SECOND / 5);
+        assertThat(List.of(read, seen))
+                .allSatisfy(got -> assertThat(got).map(Message::payload).containsExactly("1"));
+        regions.run(12 * SECOND);
+        assertThat(consumers("M")).containsExactly("c", "reader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {600, 6_000})
+    void trafficFollowsTheChangeAndNotTheSize(int size) {
+        west.stream("S", "'subjects':['s.>'],'allow_msg_ttl':true,'max_msgs_per_subject':1");
+        for (int i = 0; i < size; i++) {
+            // Every other message is replaced, and the larger state takes several records.
+            byte[] headers = TestingNode.headers("Nats-Msg-Id", "x".repeat(200) + i, "Nats-TTL", "1h");
+            west.client.publish("s." + i / 2, null, headers, new byte[1]);
+            regions.loop.runAll();
+        }
+        east.stream("M", mirrorOf("S") + ",'max_msgs_per_subject':1");
+        regions.run(10 * SECOND);
+        long index = eastRegion.log.appliedIndex();
+        regions.gateways.carriedBytes = 0;
+        regions.run(10 * SECOND);
+        assertThat(regions.gateways.carriedBytes).as("ten idle seconds").isLessThan(1_000);
+        assertThat(eastRegion.log.appliedIndex()).isEqualTo(index);
+        regions.gateways.carriedBytes = 0;
+        west.json("s.7", "new", "Nats-Msg-Id", "new", "Nats-TTL", "1m");
+        regions.run(SECOND);
+        assertThat(regions.gateways.carriedBytes).as("one change").isLessThan(1_500);
+        failOver();
+        assertThat(payloads(eastRegion, "M")).hasSize(size / 2).endsWith("new");
+        assertThat(east.json("s.a", "", "Nats-Msg-Id", "x".repeat(200) + 0)
+                        .path("duplicate")
+                        .asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    void aStandbyOfTheLastReleaseBeginsToTakeCutsAndShowsItsGap() {
+        regions.gateways.olderOrigins = true;
+        west.stream("S", "'subjects':['s.>']" + QUEUE);
+        west.consumer("S", "c", "");
+        east.stream("M", mirrorOf("S") + ",'max_msgs':2");
+        publish(west, 1, 3);
+        settle();
+        assertThat(payloads(eastRegion, "M")).containsExactly("2", "3");
+        regions.gateways.olderOrigins = false;
+        settle();
+        publish(west, 4, 5);
+        assertThat(east.info("M").at("/failover/gap").asLong()).isOne();
+        work(west, "S.c", 1);
+        settle();
+        assertThat(east.info("M").at("/failover/gap").asLong()).isZero();
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("2", "3", "4", "5");
+    }
+}

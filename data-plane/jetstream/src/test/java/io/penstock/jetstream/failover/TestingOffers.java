@@ -1,0 +1,22 @@
+package io.penstock.jetstream.failover;
+
+import io.penstock.protocol.binary.ByteReader;
+
+/** Recognises an origin's offers of cuts among the replies on a link. */
+public final class TestingOffers {
+    private TestingOffers() {}
+
+    /** The id of the cut that a reply offers; 0 for another reply. */
+    public static long idIn(byte[] reply) {
+        try {
+            ByteReader in = new ByteReader(reply);
+            return in.u8() == 0
+                            && in.text().isEmpty()
+                            && CutAnswer.read(new ByteReader(in.block())) instanceof CutAnswer.Offer offer
+                    ? offer.id()
+                    : 0;
+        } catch (IndexOutOfBoundsException | IllegalStateException e) {
+            return 0;
+        }
+    }
+}
