@@ -77,6 +77,9 @@ class ClusterSourcingTest {
 
         assertThat(answeredBy(ReadMarks.ACKED, Long.toString(30 * SECOND))).isEqualTo("M");
         assertThat(answeredBy(ReadMarks.ACKED, Long.toString(20 * SECOND))).isEqualTo("503");
+
+        cluster.members.keySet().forEach(node -> cluster.nodes.setWallClockWrong(node, -15 * SECOND));
+        assertThat(answeredBy(ReadMarks.ACKED, Long.toString(20 * SECOND))).isEqualTo("503");
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.internal.ReadMarks;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.state.source.Failover;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -118,6 +120,19 @@ class ReplicaReadsTest {
 
         assertThat(get(last, ReadMarks.CONNECTED, "0")).isEqualTo(newest());
         assertThat(get(last, ReadMarks.ACKED, "0")).isEqualTo("503 No Leader");
+    }
+
+    @Test
+    void aCutOffReplicaShowsNoOldValueUnderAPromotedStreamsNewName() {
+        var config = nodes.stream("S").machine().config().toBuilder();
+        nodes.assign("S", config.metadata(Map.of(Failover.NAMES_KEY, "FIRST")).build(), GROUP, "");
+        nodes.cluster.run(SECOND);
+        String alone = nodes.follower();
+        nodes.isolate(alone);
+        write(1);
+        nodes.cluster.run(10 * SECOND);
+        assertThat(takesGets(alone)).isTrue();
+        assertThat(get(alone)).doesNotStartWith("v");
     }
 
     @Test

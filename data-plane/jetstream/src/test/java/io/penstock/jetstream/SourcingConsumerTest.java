@@ -227,6 +227,26 @@ class SourcingConsumerTest {
     }
 
     @Test
+    void aBucketsReadersNeitherDisplaceNorReplaceAnAbsentCopy() {
+        fill("limits", 1);
+        String copy = "'_nats.mirror.acc':'B'";
+        mirror("to.a", metadata(copy));
+        node.loop.advance(60 * SECOND);
+        String readers = MIRROR.formatted("to.r", metadata(copy + ",'_nats.watcher.owner':'r'"));
+        IntStream.range(0, 64)
+                .forEach(_ -> assertThat(error(node.api("CONSUMER.CREATE.S", readers)))
+                        .isZero());
+        assertThat(error(node.api("CONSUMER.CREATE.S", readers))).isEqualTo(10026);
+        assertThat(error(node.api(
+                        "CONSUMER.CREATE.S", MIRROR.formatted("to.b", "").replace("_x", "_y"))))
+                .isZero();
+        node.loop.advance(60 * SECOND);
+        assertThat(node.stream("S").machine().consumers())
+                .extracting(consumer -> consumer.config().deliverSubject())
+                .containsExactly("to.a");
+    }
+
+    @Test
     void anAbsentCopyGivesWayAtTheBound() {
         fill("limits", 1);
         String request = MIRROR.formatted("to.a", metadata("'_nats.mirror.acc':'B'"));

@@ -217,6 +217,22 @@ class ForeignWritesWireTest {
     }
 
     @Test
+    void anEdgeSitesDeliveriesDoNotEmptyAnotherSitesStream() throws Exception {
+        tenant.startEdge("edge2", 2);
+        TestingClient second = tenant.connect("edge2", "");
+        second.stream("SECOND", "'subjects':['mine.second','second']" + ROLLUPS);
+        second.publish("second", 1, 1);
+        Subscription delivered = second.nats().subscribe("mine.second");
+        settle(owner.nats(), second.nats());
+        edge.stream("FIRST", "'subjects':['mine.first']" + ROLLUPS);
+        edge.request("mine.first", rollup(), "", PATIENCE).required("seq");
+        edge.consumer("FIRST", "push", "'deliver_subject':'mine.second'");
+        assertThat(delivered.nextMessage(PATIENCE)).isNotNull();
+        owner.nats().publish("second", "2".getBytes(StandardCharsets.US_ASCII));
+        assertThat(second.texts("SECOND", 2)).containsExactly("1", "2");
+    }
+
+    @Test
     void anEdgeSitesFiredScheduleReachesSubscribers() throws Exception {
         Subscription ticks = listen("mine.tick");
         edge.stream(

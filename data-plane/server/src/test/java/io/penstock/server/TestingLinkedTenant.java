@@ -47,12 +47,17 @@ final class TestingLinkedTenant implements AutoCloseable {
         startNode("w", "west", 2, accounts, "");
         nodes.values()
                 .forEach(node -> node.allowError("Error connecting to gateway").awaitReady());
-        nodes.put("edge", sites.start(TestingProgram.REFERENCE, "edge", """
-                jetstream { store_dir: "@STORE@", domain: edge }
+        startEdge("edge", 1);
+    }
+
+    /** @param links how many edge sites there are with this one; their names begin with {@code edge} */
+    void startEdge(String name, int links) throws IOException {
+        nodes.put(name, sites.start(TestingProgram.REFERENCE, name, """
+                jetstream { store_dir: "@STORE@", domain: %s }
                 leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", credentials: "%s" }] }
                 """.formatted(
-                        ports.get(5), identities.credentials("a-reader"))));
-        TestingSites.awaitLinks(nodes.get("e1"), 1);
+                        name, ports.get(5), identities.credentials("a-reader"))));
+        TestingSites.awaitLinks(nodes.get("e1"), links);
     }
 
     private String accounts(Permissions.Rules reads) throws IOException {
@@ -112,7 +117,7 @@ final class TestingLinkedTenant implements AutoCloseable {
     /** The edge has no users of its own. */
     TestingClient connect(String node, String user) throws IOException, InterruptedException {
         Options.Builder options = Options.builder().ignoreDiscoveredServers().errorListener(new ErrorListener() {});
-        if (!node.equals("edge")) {
+        if (!node.startsWith("edge")) {
             options.authHandler(Nats.credentials(identities.credentials(user).toString()));
         }
         return new TestingClient(sites.connect(nodes.get(node), options));

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Decides where a message may go by its {@link Authority}. Allocates only for pulls, confirmed acks, schedules, rollups and imported deliveries.
+ * Decides where a message may go by its {@link Authority}. Allocates only for pulls, schedules, rollups and imported deliveries.
  *
  * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
  * new service must listen on one of the subjects listed here.
@@ -46,6 +46,8 @@ public final class AuthorityRules {
     private static final byte[][] ANSWERS = prefixes(Authority.INBOX_PREFIX, "_R_.", "_GR_.", "$JS.", "$JSC.");
 
     private static final byte[][] PULLS = prefixes("$JS.API.CONSUMER.MSG.NEXT.", "$JS.*.API.CONSUMER.MSG.NEXT.");
+
+    private static final byte[] NEXT = "+NXT".getBytes(StandardCharsets.US_ASCII);
 
     private AuthorityRules() {}
 
@@ -80,11 +82,13 @@ public final class AuthorityRules {
         }
     }
 
-    /** An ack with {@code +NXT} pulls too. */
+    /** An ack with {@code +NXT} pulls too. A very large ack is assumed to be one. */
     private static boolean isPull(Envelope message) {
-        return matches(PULLS, message.subjectSlice())
-                || (isAck(message.subjectSlice())
-                        && new String(message.payload(), StandardCharsets.ISO_8859_1).startsWith("+NXT"));
+        if (!isAck(message.subjectSlice())) {
+            return matches(PULLS, message.subjectSlice());
+        }
+        Slice payload = message.content().payloadInArray();
+        return payload == null || payload.startsWith(NEXT);
     }
 
     /** Whether a function of this server may take the message. */
@@ -119,7 +123,7 @@ public final class AuthorityRules {
         }
         StreamSubjects stream = message.account().streamFor(message.route());
         Slice subject = message.subjectSlice();
-        boolean mayReachEdge = message.isLeafLinked() && message.shownSlice().isEmpty() && !isAnswer(subject);
+        boolean mayReachEdge = message.isLeafLinked() && !isAnswer(subject);
         if (stream == null && !mayReachEdge && !matches(WRITES, subject)) {
             return null;
         }
@@ -131,7 +135,9 @@ public final class AuthorityRules {
         boolean passedOn =
                 "Nats-Scheduler".equals(denied) || !message.leafCluster().isEmpty();
         if (denied != null && passedOn && stream == null && !isService(subject)) {
-            message.setAuthority(Authority.REPLY);
+            boolean delivery =
+                    !message.shownSlice().isEmpty() && message.authority().isStored();
+            message.setAuthority(delivery ? Authority.COPY : Authority.REPLY);
             return null;
         }
         return denied;

@@ -119,7 +119,7 @@ public final class Envelope implements RoutedMessage {
         }
     }
 
-    /** A message that streams may store is for anybody. */
+    /** The user who asked for this delivery, or {@link Recipient#ANY} if its authority lets any mirror or source take it. */
     public long recipient() {
         return authority == Authority.REPLY ? recipient : Recipient.ANY;
     }

@@ -71,7 +71,9 @@ public enum ClusterFeature {
     /** Standbys take cuts of their origins' state. */
     CUTS(12),
     /** A voter keeps its promise to a leader that returns during an election, so leaders may wait out a stall. */
-    WAITING_LEADERS(12);
+    WAITING_LEADERS(12),
+    /** A client's node numbers its requests, and resends them to a stream's next leader. */
+    RESENDS(12);
 
     private final int version;
 

@@ -35,11 +35,13 @@ final class CopyConsumers {
 
     private CopyConsumers() {}
 
+    /** A bucket's reader may not have a durable consumer, so its copy does not count. */
     private static boolean feedsCopy(ConsumerState consumer) {
         ConsumerConfig config = consumer.config();
         return config.direct()
                 && config.sourcing()
                 && !ConsumerRules.isPooled(config)
+                && !ConsumerRules.isReaders(config)
                 && !ConsumerRules.feedsFailover(config)
                 && consumer.name().lastIndexOf('-') > 0;
     }

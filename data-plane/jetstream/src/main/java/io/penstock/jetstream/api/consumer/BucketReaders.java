@@ -19,9 +19,6 @@ import java.util.Map;
  * allow creating and deleting consumers of any name.
  */
 final class BucketReaders {
-    /** Names the reader who created a watcher. Clients ignore keys with this prefix when they compare. */
-    private static final String OWNER_KEY = "_nats.watcher.owner";
-
     private BucketReaders() {}
 
     /** Checks the configuration that a request asks for, and adds a reader as its owner. A reader's edge site may mirror the bucket. */
@@ -33,7 +30,7 @@ final class BucketReaders {
             throw refusal();
         }
         Map<String, String> metadata = new HashMap<>(config.metadata());
-        metadata.put(OWNER_KEY, owner(call.origin()));
+        metadata.put(ConsumerRules.READER_KEY, owner(call.origin()));
         return config.toBuilder().metadata(metadata).build();
     }
 
@@ -50,7 +47,7 @@ final class BucketReaders {
         boolean receives = config.deliverSubject().isEmpty()
                 ? call.origin().rights().allows("$JS.API.CONSUMER.MSG.NEXT." + tokens(call, stream, name))
                 : call.origin().subscribeRights().allows(Subjects.fromUtf8(config.deliverSubject()));
-        boolean owns = owner(call.origin()).equals(config.metadata().get(OWNER_KEY));
+        boolean owns = owner(call.origin()).equals(config.metadata().get(ConsumerRules.READER_KEY));
         if (!owns || !receives || !isWatcher(config) || !ConsumerRules.counts(config)) {
             throw refusal();
         }

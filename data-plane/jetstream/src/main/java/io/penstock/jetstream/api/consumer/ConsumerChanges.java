@@ -295,7 +295,7 @@ public final class ConsumerChanges {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
         }
-        Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, limit);
+        Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
         Consumer<AccountQuotas.Hold> granted = hold -> {
             put(call, stream, id, config, body, hold);
             stream.group().afterPending(account.name(), arrived);

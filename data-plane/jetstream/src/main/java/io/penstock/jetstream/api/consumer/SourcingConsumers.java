@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * {@code Nats-Last-Stream}. While a work queue has such a consumer, a message stays until every consumer that matches
  * it has acknowledged it. When that consumer is deleted, the queue removes what it kept for that one alone. Direct and
  * sourcing consumers do not count towards a stream's limit of consumers. It may have twice that many of them, at least
- * 64 and at most 8,192.
+ * 64 and at most 8,192. A bucket's readers have as many again, so that they displace no other user's copy.
  */
 public final class SourcingConsumers {
     /** A stream may have this many, or twice its limit of consumers if that is more. */
@@ -110,11 +110,18 @@ public final class SourcingConsumers {
      * @param limit the stream's limit of consumers, 0 for none
      * @return to be run when the record has its outcome
      */
-    Runnable admit(StreamLeader leader, int limit) {
+    Runnable admit(StreamLeader leader, ConsumerConfig config, int limit) {
         StreamMachine stream = leader.machine();
 
         int there = stream.consumerTable().size() - stream.consumerTable().limited();
+        boolean reader = ConsumerRules.isReaders(config);
         if (there >= places(limit)) {
+            there = (int) stream.consumers().stream()
+                    .map(ConsumerState::config)
+                    .filter(other -> !ConsumerRules.counts(other) && ConsumerRules.isReaders(other) == reader)
+                    .count();
+        }
+        if (there >= places(limit) && !reader) {
             // This request is refused, and the copy's next one finds room.
             leader.ledConsumers().evictAbsentCopy();
         }

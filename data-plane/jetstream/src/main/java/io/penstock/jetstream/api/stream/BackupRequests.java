@@ -148,12 +148,14 @@ public final class BackupRequests {
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
         AtomicInteger uncounted = new AtomicInteger();
+        AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
             ConsumerConfig consumer = rules.check(given);
             ConsumerConfigRules.checkRelease(consumer, consumerFeatures);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {
-                SourcingConsumers.checkPlace(uncounted.getAndIncrement(), limit);
+                SourcingConsumers.checkPlace(
+                        (ConsumerRules.isReaders(consumer) ? ofReaders : uncounted).getAndIncrement(), limit);
             }
             return consumer;
         };

@@ -74,7 +74,7 @@ final class WaitingGets {
         }
         // Acks carry a promoted stream's first name, so the client's node cannot match them with this get.
         if (!call.askedName(config.name()).equals(Failover.firstName(config))) {
-            return new Need(call.heard(), false);
+            return new Need(call.heard(), true);
         }
         return marked(call);
     }

@@ -17,6 +17,9 @@ import java.util.function.Predicate;
 
 /** What a consumer must obey with regard to the stream and the consumers that are there already. */
 public final class ConsumerRules {
+    /** Names the bucket's reader who created a consumer. Clients ignore keys with this prefix when they compare. */
+    public static final String READER_KEY = "_nats.watcher.owner";
+
     static final String REQUIRED_LEVEL = "_nats.req.level";
 
     /** Marks the consumer through which a failover mirror reads its origin. */
@@ -50,6 +53,11 @@ public final class ConsumerRules {
     /** Whether a consumer counts towards limits of consumers: direct and sourcing ones do not. */
     public static boolean counts(ConsumerConfig consumer) {
         return !consumer.direct() && !consumer.sourcing();
+    }
+
+    /** Whether a user who may only read a bucket created the consumer. */
+    public static boolean isReaders(ConsumerConfig consumer) {
+        return consumer.metadata().containsKey(READER_KEY);
     }
 
     /**
