@@ -20,7 +20,7 @@ class ArchitectureTest {
             List.of("leafnode", "mqtt"),
             List.of("client"),
             List.of("account"),
-            List.of("trace", "reads"),
+            List.of("trace", "reads", "resend"),
             List.of("routing", "context"),
             List.of("transport"));
 

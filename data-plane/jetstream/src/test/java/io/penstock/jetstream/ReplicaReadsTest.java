@@ -127,12 +127,11 @@ class ReplicaReadsTest {
         var config = nodes.stream("S").machine().config().toBuilder();
         nodes.assign("S", config.metadata(Map.of(Failover.NAMES_KEY, "FIRST")).build(), GROUP, "");
         nodes.cluster.run(SECOND);
-        String alone = nodes.follower();
+        String alone = nodes.awaitLeader().name;
         nodes.isolate(alone);
         write(1);
-        nodes.cluster.run(10 * SECOND);
-        assertThat(takesGets(alone)).isTrue();
-        assertThat(get(alone)).doesNotStartWith("v");
+        nodes.cluster.run(60 * SECOND);
+        assertThat(get(alone)).isEqualTo("503 No Leader");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.StreamLeaders;
 import java.util.function.Supplier;
 
 /** A message on its way to a handler, from a client of an account. */
@@ -14,13 +15,29 @@ record TestingMessage(
         byte[] payload,
         Supplier<ReadPause> pauses,
         String account,
-        PublishRights rights)
+        PublishRights rights,
+        StreamLeaders.Admitted admitted)
         implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
     static final String MANAGEMENT_INBOX = "_INBOX.management";
 
     TestingMessage(String subject, String reply, byte[] headers, byte[] payload) {
         this(subject, reply, headers, payload, () -> ReadPause.NONE, "A", PublishRights.ALL);
+    }
+
+    TestingMessage(
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] payload,
+            Supplier<ReadPause> pauses,
+            String account,
+            PublishRights rights) {
+        this(subject, reply, headers, payload, pauses, account, rights, null);
+    }
+
+    TestingMessage with(StreamLeaders.Admitted by) {
+        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, by);
     }
 
     @Override

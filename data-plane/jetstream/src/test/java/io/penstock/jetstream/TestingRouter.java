@@ -82,6 +82,15 @@ final class TestingRouter {
         return subs.stream().anyMatch(s -> s.node.equals(node) && Subjects.matches(s.pattern, subject));
     }
 
+    /** Gives a message to the subscribers on one node, and returns whether there was any. */
+    boolean deliverAt(String node, TestingMessage message) {
+        List<Sub> takers = subs.stream()
+                .filter(s -> s.node.equals(node) && Subjects.matches(s.pattern, message.subject()))
+                .toList();
+        takers.forEach(sub -> sub.handler.onMessage(message));
+        return !takers.isEmpty();
+    }
+
     int subscriptions(String node) {
         return (int) subs.stream().filter(s -> s.node.equals(node)).count();
     }

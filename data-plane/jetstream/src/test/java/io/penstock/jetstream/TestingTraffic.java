@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.context.PublishHolds;
 import io.penstock.broker.internal.ClusterTraffic;
+import io.penstock.broker.internal.StreamLeaders;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +17,13 @@ final class TestingTraffic implements ClusterTraffic {
 
     /** What {@link #flushRoutes} answers. */
     CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+
+    StreamLeaders leaders;
+
+    @Override
+    public void resendTo(StreamLeaders known) {
+        leaders = known;
+    }
 
     @Override
     public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {

@@ -118,6 +118,15 @@ public final class ClientConnection extends UserConnection {
         onLoop(() -> publisher.pulled.leadersLost(patterns));
     }
 
+    @Override
+    public void requestResent(Envelope request, boolean reached) {
+        if (reached) {
+            publisher.pulled.resent(request.subjectSlice(), request.replySlice());
+        } else {
+            publisher.pulled.unrouted(request.subjectSlice(), request.replySlice());
+        }
+    }
+
     /** Sends a header block without a payload, if the client subscribes to the reply subject. On the loop. */
     void sendStatus(String reply, String block) {
         SubscriptionEntry sub = publisher.account().graph().plainMatch(this, reply);

@@ -52,6 +52,9 @@ final class PulledConsumers {
         /** Whether a Java client asked for idle heartbeats. */
         boolean heartbeats;
 
+        /** Whether the client may still count on an earlier pull, as a continuous consumer does. */
+        boolean overlaps;
+
         Pull(Slice subject) {
             this.subject = Arrays.copyOfRange(subject.bytes(), subject.offset(), subject.offset() + subject.length());
             this.name = subject.text().substring(PULL.length);
@@ -76,6 +79,10 @@ final class PulledConsumers {
             return pattern.length() == asked.length();
         }
 
+        boolean hasReply(Slice asked) {
+            return Arrays.equals(reply, 0, replyLength, asked.bytes(), asked.offset(), asked.offset() + asked.length());
+        }
+
         String reply() {
             return new String(reply, 0, replyLength, StandardCharsets.ISO_8859_1);
         }
@@ -94,6 +101,7 @@ final class PulledConsumers {
             return;
         }
         Pull pull = find(subject, reply);
+        boolean overlaps = pull != null && (pull.heartbeats || pull.hasReply(reply));
         if (pull == null) {
             pull = unusedOrNew(subject);
             if (pull == null) {
@@ -103,6 +111,7 @@ final class PulledConsumers {
                     ? null
                     : connection.publisher.account().graph().plainMatch(connection, message.reply());
         }
+        pull.overlaps = overlaps;
         pull.replyLength = reply.length() > MAX_REPLY_BYTES ? 0 : reply.length();
         System.arraycopy(reply.bytes(), reply.offset(), pull.reply, 0, pull.replyLength);
         pull.heartbeats = connection instanceof ClientConnection client
@@ -118,6 +127,14 @@ final class PulledConsumers {
         Pull pull = find(subject, reply);
         if (pull != null) {
             markLost(pull);
+        }
+    }
+
+    /** A pull that this node resends to the next leader is not lost. */
+    void resent(Slice subject, Slice reply) {
+        Pull pull = lost == null ? null : find(subject, reply);
+        if (pull != null && !pull.overlaps && pull.hasReply(reply)) {
+            lost.remove(pull);
         }
     }
 

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /** Another node and the connections to it. Changed by the mesh's thread alone; the connections are read by all. */
 final class RemoteNode {
-    private static final long PROBE_MILLIS = 1000;
+    /** With the silence that precedes a probe, routes outlast a pause of three seconds. */
+    private static final long PROBE_MILLIS = 2500;
 
     final String id;
     final String name;

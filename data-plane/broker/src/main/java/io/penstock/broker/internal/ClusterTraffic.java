@@ -1,5 +1,6 @@
 package io.penstock.broker.internal;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
@@ -25,4 +26,10 @@ public interface ClusterTraffic {
 
     /** Completes when the other nodes have processed this node's messages and interest so far, or their routes close. */
     CompletionStage<Void> flushRoutes();
+
+    /** From now on, this node keeps its clients' requests until these leaders have answered them. */
+    default void resendTo(StreamLeaders leaders) {}
+
+    /** Tells an account's clients on this node to pull again from these streams, given as wire bytes. */
+    default void pullsLost(String account, List<String> streams) {}
 }

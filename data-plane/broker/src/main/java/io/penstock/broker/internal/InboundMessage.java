@@ -48,6 +48,11 @@ public interface InboundMessage {
         return null;
     }
 
+    /** Null unless the publisher's node has numbered the message for a stream's leader on this node. */
+    default StreamLeaders.Admitted admitted() {
+        return null;
+    }
+
     /** Whether it came over a leaf link of which this node is the spoke. */
     default boolean isFromHub() {
         return false;

@@ -99,6 +99,10 @@ public final class MemoryBudget {
         used.addAndGet(-bytes);
     }
 
+    long spare() {
+        return limit - limit / 4 - used.get();
+    }
+
     boolean presses(MemoryShare share) {
         return used.get() > limit / 2 && isLargest(share);
     }

@@ -31,6 +31,15 @@ public final class MemoryShare {
         return true;
     }
 
+    /** Charges memory that the account can do without. It gets at most half of what the others leave of 3/4 of the budget. */
+    public boolean tryChargeSpare(long bytes) {
+        if (held.get() + 2 * bytes > budget.spare()) {
+            return false;
+        }
+        charge(bytes);
+        return true;
+    }
+
     public void release(long bytes) {
         held.addAndGet(-bytes);
         budget.subtract(bytes);

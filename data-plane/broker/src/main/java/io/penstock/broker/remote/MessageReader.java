@@ -4,6 +4,8 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.resend.MarkedMessages;
+import io.penstock.broker.resend.ResendMark;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
@@ -23,6 +25,7 @@ public final class MessageReader {
     private final NodeState node;
     private final Router router;
     private final Origin origin;
+    private final MarkedMessages marked;
     private final boolean gateway;
     private final Supplier<Peer> sender;
     private final Consumer<Envelope> onUnwanted;
@@ -39,6 +42,7 @@ public final class MessageReader {
         this.router = router;
         this.origin = new Origin.Remote(from);
         this.gateway = from.kind() == ConnectionKind.GATEWAY;
+        this.marked = new MarkedMessages(router, from);
         this.sender = sender;
         this.onUnwanted = onUnwanted;
     }
@@ -62,8 +66,15 @@ public final class MessageReader {
             }
             boolean traced = message.queueCount() > 0
                     && QueueNames.isTraceMark(bytes, message.queueOffset(0), message.queueLength(0));
-            describe(message, bytes, envelope, traced ? 1 : 0);
-            if ((!traced || startTrace(envelope)) && router.route(envelope) == 0) {
+            int last = message.queueCount() - 1;
+            ResendMark mark = gateway || last < 0
+                    ? null
+                    : ResendMark.of(bytes, message.queueOffset(last), message.queueLength(last));
+            describe(message, bytes, envelope, traced ? 1 : 0, mark == null ? last : last - 1);
+            boolean unwanted = mark == null
+                    ? (!traced || startTrace(envelope)) && router.route(envelope) == 0
+                    : !marked.route(envelope, mark, bytes, message.queueOffset(last));
+            if (unwanted) {
                 onUnwanted.accept(envelope);
             }
         } finally {
@@ -76,7 +87,7 @@ public final class MessageReader {
         return MessageTraces.start(node, envelope, sender.get(), _ -> true) instanceof MessageTraces.Verdict.Route;
     }
 
-    private static void describe(RouteParser message, byte[] bytes, Envelope envelope, int firstQueue) {
+    private static void describe(RouteParser message, byte[] bytes, Envelope envelope, int firstQueue, int lastQueue) {
         envelope.setSubject(bytes, message.subjectOffset(), message.subjectLength(), message.subjectHash(bytes));
         if (message.clusterLength() > 0) {
             Slice tag = envelope.leafCluster();
@@ -98,7 +109,7 @@ public final class MessageReader {
                         message.headerLength(),
                         message.contentLength(),
                         message.tailOffset());
-        for (int i = firstQueue; i < message.queueCount(); i++) {
+        for (int i = firstQueue; i <= lastQueue; i++) {
             if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)) {
                 envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
             }

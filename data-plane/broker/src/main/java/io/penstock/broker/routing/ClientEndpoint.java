@@ -30,4 +30,7 @@ public interface ClientEndpoint extends Connection {
 
     /** A subscription of this client has left its graph; from any thread. */
     void forget(SubscriptionEntry subscription);
+
+    /** A request of this client has waited for a leader, and now reaches one or nobody. On the client's loop. */
+    default void requestResent(Envelope request, boolean reached) {}
 }

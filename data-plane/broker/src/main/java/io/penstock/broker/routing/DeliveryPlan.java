@@ -1,5 +1,6 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.region.RegionSubjects;
 import io.penstock.broker.transport.Slice;
@@ -22,12 +23,11 @@ final class DeliveryPlan {
      * Prefix of the queue groups in which streams take publishes. One has two members in a region while a move ends. Only the
      * newer one is chosen, because a draw would split a connection's publishes between them and lose their order.
      */
-    private static final String STREAM_PUBLISH_QUEUES = "_sys_penstock_publish_";
+    static final String STREAM_PUBLISH_QUEUES = "_sys_penstock_publish_";
 
     private static final Hop[] NO_HOPS = {};
     private static final Group[] NO_GROUPS = {};
     private static final Node[] NO_NODES = {};
-    static final DeliveryPlan NOWHERE = new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
 
     final Hop[] plain;
     final Group[] groups;
@@ -36,6 +36,11 @@ final class DeliveryPlan {
 
     /** Leaf links of this node that want it. */
     final LeafPlan.Link[] links;
+
+    /** The stream that takes the subject, or null. It was looked up at {@link #streamVersion}. */
+    StreamLeaders.Target stream;
+
+    Object streamVersion;
 
     private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes, LeafPlan.Link[] links) {
         this.links = links;
@@ -129,7 +134,7 @@ final class DeliveryPlan {
     static DeliveryPlan of(
             RoutingAccount account, SubjectTree.Match<SubscriptionEntry> match, byte[] bytes, int offset, int length) {
         if (match.isEmpty()) {
-            return NOWHERE;
+            return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
         }
         if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.

@@ -8,6 +8,7 @@ import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.Recipient;
+import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.broker.tracing.MessageTrace;
@@ -83,6 +84,9 @@ public final class Envelope implements RoutedMessage {
 
     /** Null unless the message is to be held for its worker. A copy does not inherit it. */
     private HeldDelivery held;
+
+    /** Set only while a stream's leader gets the message. */
+    StreamLeaders.Admitted admitted;
 
     Envelope(Router router) {
         this.router = router;
@@ -282,7 +286,12 @@ public final class Envelope implements RoutedMessage {
         return trace == null ? null : trace.reached(stream);
     }
 
-    Origin source() {
+    @Override
+    public StreamLeaders.Admitted admitted() {
+        return admitted;
+    }
+
+    public Origin source() {
         return source;
     }
 

@@ -18,15 +18,21 @@ public final class Router {
 
     private final Lane lane;
     private final QueueRelay relay;
-    private final LeafRouter leaves;
+    private final LeaderRouter leaders;
+    final LeafRouter leaves;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
     private int depth;
     private int withheld;
 
-    Router(Lane lane, String serverName) {
+    Router(Lane lane, String serverName, Routers all) {
+        this.leaders = new LeaderRouter(this, all);
         this.lane = lane;
         this.relay = new QueueRelay(lane, serverName);
         this.leaves = new LeafRouter(lane);
+    }
+
+    public LeaderRouter leaders() {
+        return leaders;
     }
 
     public Lane lane() {
@@ -76,23 +82,35 @@ public final class Router {
         }
         message.takeHoldMark();
         AuthorityRules.markPull(message);
-        int receivers = deliverAll(message, message.account().graph().plan(lane, message));
+        DeliveryPlan plan = message.account().graph().plan(lane, message);
+        if (leaders.takes(message, plan)) {
+            return 1;
+        }
+        int receivers = deliverAll(message, plan);
         if (receivers == 0 && message.held() != null) {
             message.held().returnIfLost(message);
         }
         return receivers;
     }
 
-    private int deliverAll(Envelope message, DeliveryPlan plan) {
+    /** Readies a message for its receivers. Returns false if it may reach nobody. */
+    static boolean prepare(Envelope message) {
         SystemSubjects.Use use = SystemSubjects.use(message.account(), message.subjectSlice());
         if (use != SystemSubjects.Use.ORDINARY && !SystemSubjects.maySend(message, use)) {
-            return 0;
+            return false;
         }
         message.setHidden(use.isHidden() || ManagementSubjects.isHidden(message));
         message.hideStreamReply();
         message.choices().clear();
         if (message.trace() != null && !message.isHidden()) {
             TraceSteps.denied(message);
+        }
+        return true;
+    }
+
+    private int deliverAll(Envelope message, DeliveryPlan plan) {
+        if (!prepare(message)) {
+            return 0;
         }
         int receivers = 0;
         if (!message.queues().isRelayed()) {
@@ -109,7 +127,7 @@ public final class Router {
         return plan.nodes.length == 0 ? receivers : receivers + deliverToServers(message, plan);
     }
 
-    private int deliverToGroup(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
+    int deliverToGroup(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
         if (message.namesQueues() && !message.queues().contains(group.name)) {
             return 0;
         }
@@ -166,10 +184,8 @@ public final class Router {
         return group.elsewhere[i];
     }
 
-    private int deliverToServers(Envelope message, DeliveryPlan plan) {
-        if (!message.crossesRoutes()) {
-            return 0;
-        }
+    /** Adds what only other servers may see of a message. */
+    static void prepareForServers(Envelope message) {
         message.showStreamReply();
         message.showHoldMark(true);
         // Everybody here has it already. Headers of the server's own messages may be a client's, as in a republish.
@@ -178,6 +194,13 @@ public final class Router {
                 && OriginHeader.isWanted(message.subjectSlice())) {
             message.tellOrigin();
         }
+    }
+
+    private int deliverToServers(Envelope message, DeliveryPlan plan) {
+        if (!message.crossesRoutes()) {
+            return 0;
+        }
+        prepareForServers(message);
         int reached = 0;
         for (int i = 0; i < plan.nodes.length; i++) {
             DeliveryPlan.Node node = plan.nodes[i];
@@ -190,7 +213,7 @@ public final class Router {
         return reached;
     }
 
-    private static boolean wantsAll(DeliveryPlan.Node node, Envelope message) {
+    static boolean wantsAll(DeliveryPlan.Node node, Envelope message) {
         return node.plain() && (node.onlyFor() == null || LeafRouter.mayRoute(message, node.onlyFor()));
     }
 
@@ -206,7 +229,7 @@ public final class Router {
         return 0;
     }
 
-    private int deliver(Envelope message, DeliveryPlan.Hop hop) {
+    int deliver(Envelope message, DeliveryPlan.Hop hop) {
         SubscriptionEntry sub = hop.sub();
         if (message.isHidden() && !SystemSubjects.mayReceive(message, sub)) {
             return 0;

@@ -11,10 +11,21 @@ public final class Routers {
     /** By the lane's index; a slot is used by its lane only. */
     private final Router[] routers;
 
+    /** Null unless JetStream runs in a cluster. */
+    private volatile LeaderRouter.Resender resender;
+
     public Routers(Lanes lanes, String serverName) {
         this.lanes = lanes;
         this.serverName = serverName;
         this.routers = new Router[lanes.count()];
+    }
+
+    public void resendWith(LeaderRouter.Resender chosen) {
+        resender = chosen;
+    }
+
+    LeaderRouter.Resender resender() {
+        return resender;
     }
 
     public Lanes lanes() {
@@ -25,7 +36,7 @@ public final class Routers {
     public Router of(Lane lane) {
         Router router = routers[lane.index];
         if (router == null) {
-            router = new Router(lane, serverName);
+            router = new Router(lane, serverName, this);
             routers[lane.index] = router;
         }
         return router;

@@ -2,8 +2,11 @@ package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.protocol.jetstream.StorageType;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What all loops of a node share of one account. Any thread. */
@@ -22,6 +25,7 @@ public final class Account {
     private final StorageLedger ledger = new StorageLedger();
     private final PublishWindow window = new PublishWindow(PublishWindow.ACCOUNT_BYTES);
     private final SchemaThreads.Lane schemaLane = new SchemaThreads.Lane();
+    private final Map<String, StreamLeaders.Receiver> receivers = new ConcurrentHashMap<>();
     private final MemoryLedger.Share memory;
     private final BatchRoom batches;
     private final AtomicLong apiTotal = new AtomicLong();
@@ -50,6 +54,11 @@ public final class Account {
 
     public StreamDirectory directory() {
         return directory;
+    }
+
+    /** Where the streams led here take numbered requests, by name. */
+    public Map<String, StreamLeaders.Receiver> receivers() {
+        return receivers;
     }
 
     public RemoteStreams remote() {

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,14 +61,22 @@ public final class RemoteStreams {
     /** The sum over the regions, by tier. */
     private volatile List<Resources.Usage> usage = Collections.nCopies(MAX_TIER + 1, Resources.Usage.NONE);
 
+    private final AtomicLong changes = new AtomicLong();
+
     RemoteStreams(String account) {
         this.account = account;
     }
 
     // --- what other regions tell ----------------------------------------------------------------------------------
 
+    /** Counts the changes that may affect a {@link #standing}. */
+    public long changes() {
+        return changes.get();
+    }
+
     /** Replaces a region's stream of this name, or with null removes it. */
     public synchronized void set(String region, String name, StreamConfig config) {
+        changes.incrementAndGet();
         StreamConfig before = region(region).set(name, config);
         formerNames.set(region, name, config);
         trackPromotion(region, before, config);
@@ -83,6 +92,7 @@ public final class RemoteStreams {
 
     /** Replaces a claim of a region; either side may be null. */
     public synchronized void claim(String region, StreamConfig before, StreamConfig config) {
+        changes.incrementAndGet();
         if (before != null) {
             claims.remove(new RemoteStream(region, before));
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** All groups of a node, whichever loop they are on, and the questions that replicas ask each other. Any thread. */
@@ -25,6 +27,7 @@ public final class GroupRegistry implements PeerRequests {
     private volatile Transport transport = (node, request) -> PeerQuestion.failed("has no way to node " + node);
 
     private volatile ClientHolds holds = ClientHolds.NONE;
+    private volatile Consumer<GroupContext> leading = _ -> {};
 
     GroupRegistry(String self, SoloGroups solo) {
         this.self = self;
@@ -129,5 +132,14 @@ public final class GroupRegistry implements PeerRequests {
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);
         }
+    }
+
+    /** Sets what runs on a replicated group's loop when this node begins to lead it. */
+    public void onLeading(Consumer<GroupContext> listener) {
+        leading = listener;
+    }
+
+    void startedLeading(GroupContext group) {
+        leading.accept(group);
     }
 }

@@ -333,6 +333,9 @@ public final class HostedGroup {
 
             tasks().forEach(LeaderTask::start);
             HiddenStreams.removeAll(applier);
+            if (replicated()) {
+                applier.loopContext().defer(() -> registry.startedLeading(applier));
+            }
         }
 
         @Override

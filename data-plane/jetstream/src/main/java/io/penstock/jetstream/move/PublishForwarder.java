@@ -170,7 +170,11 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** A message came that is for the other group. */
     @Override
     public void take(Incoming command) {
-        if (command instanceof PublishCommand message && canForward(message) && !isOver()) {
+        // A numbered publish is resent to the other group by its own node.
+        if (command instanceof PublishCommand message
+                && message.numbered() == null
+                && canForward(message)
+                && !isOver()) {
             waiting.add(message);
             pass();
         } else {

@@ -12,6 +12,7 @@ import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
 import io.penstock.jetstream.cluster.ClusterHolds;
+import io.penstock.jetstream.cluster.ClusterLeaders;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.Controller;
 import io.penstock.jetstream.cluster.GroupOpener;
@@ -159,6 +160,7 @@ public final class ClusterNode implements ClusterMember {
         hosts.catalog(api.catalog());
         new UnservedItems(hosts, machine, rpc).register();
         hosts.groups().holdClientsWith(new ClusterHolds(hosts, machine, rpc, traffic));
+        new ClusterLeaders(hosts, machine, links, traffic).register();
         hosts.census(new ClusterCensus(hosts, machine, rpc, parts.usage()));
         hosts.accounts().elsewhere(parts.usage()::elsewhere);
         hosts.groups().reach((node, request) -> links.request(node, STREAMS, request, STREAMS_TIMEOUT));

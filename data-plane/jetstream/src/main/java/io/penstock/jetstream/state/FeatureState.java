@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.ReceivedParts;
+import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.SourcePositions;
@@ -26,6 +27,7 @@ public final class FeatureState {
     private final ScheduleIndex schedules = new ScheduleIndex();
     private final ProducerSequences producers = new ProducerSequences();
     private final StandbyState standby = new StandbyState();
+    private final RecentPublishes recent = new RecentPublishes();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -42,6 +44,7 @@ public final class FeatureState {
     /** Makes no call through the interface, because the sizes are read for every batch of publishes. */
     public boolean has(StateKind kind) {
         return switch (kind) {
+            case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
             case STANDBY -> standby.exists();
@@ -55,6 +58,7 @@ public final class FeatureState {
 
     public OptionalState of(StateKind kind) {
         return switch (kind) {
+            case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
             case STANDBY -> standby;
@@ -114,6 +118,10 @@ public final class FeatureState {
 
     public StandbyState standby() {
         return standby;
+    }
+
+    public RecentPublishes recentPublishes() {
+        return recent;
     }
 
     public StoredSchemas schemas() {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.protocol.jetstream.ApiError;
 
 /** What became of a publish. One instance is filled again and again; read it before the next record is applied. */
@@ -32,6 +33,16 @@ public final class PublishResult implements ApplyResult {
     public byte[] headers;
 
     public byte[] payload;
+
+    /** The result of a resent publish, which stores nothing. */
+    public static PublishResult repeating(RecentPublishes.Outcome first) {
+        PublishResult result = new PublishResult();
+        result.sequence = first.sequence();
+        result.duplicate = first.duplicate();
+        result.total = first.total();
+        result.error = first.error();
+        return result;
+    }
 
     void clear() {
         total = null;

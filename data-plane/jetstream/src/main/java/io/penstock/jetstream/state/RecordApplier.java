@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -68,6 +69,7 @@ public final class RecordApplier {
                 stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
             case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
             case PUBLISH_ONCE -> publishOnce(stream, now, in);
+            case NUMBERED -> numbered(stream, now, in);
             case MQTT -> mqtt(stream, now, MqttRecord.decode(in));
             case SOURCED -> SourcedRecord.apply(stream, now, in);
             case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
@@ -145,6 +147,29 @@ public final class RecordApplier {
         return published.error == null
                 ? new MqttOutcome.Published(published.sequence, published.duplicate)
                 : new MqttOutcome.Refused(published.error);
+    }
+
+    /** Answers {@link Status#ABSENT} for a publish that is not new; {@link RecentPublishes} has its outcome. */
+    private ApplyResult numbered(StreamMachine stream, long now, ByteReader in) {
+        long sender = in.int64();
+        long number = in.varint();
+        long oldestOpen = number - in.varint();
+        RecentPublishes recent = stream.features().recentPublishes();
+        if (recent.find(sender, number) != RecentPublishes.Unrecorded.NEW) {
+            return Status.ABSENT;
+        }
+        RecordType type = RecordType.of(in.u8());
+        PublishResult result = type == RecordType.PUBLISH_ONCE
+                ? publishOnce(stream, now, in)
+                : publish(stream, type == RecordType.PUBLISH, now, in);
+        recent.note(
+                sender,
+                number,
+                oldestOpen,
+                now,
+                new RecentPublishes.Outcome(result.sequence, result.duplicate, result.total, result.error));
+        stream.messages().touched();
+        return result;
     }
 
     private PublishResult publishOnce(StreamMachine stream, long now, ByteReader in) {

@@ -78,6 +78,11 @@ public enum RecordType {
     SCHEDULED(31),
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
     PUBLISH_ONCE(40),
+    /**
+     * A publish that its node may resend. Needs cluster version 12. Body: sender, number, distance to the sender's oldest open
+     * number, then the type and body of the publish.
+     */
+    NUMBERED(46),
     /** Gives stored messages their TTLs. Needs cluster version 10. Body: last sequence read, (sequence, time, TTL + 1)*. */
     STORED_TTLS(39),
     /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
@@ -129,6 +134,7 @@ public enum RecordType {
                     SOURCED,
                     SCHEDULED,
                     PUBLISH_ONCE,
+                    NUMBERED,
                     MQTT -> true;
             default -> false;
         };

@@ -133,7 +133,7 @@ public final class ForwardedPublishes {
 
     /** Lets a direct publish pass, holds it, or drops it because its forwarded copy came first. */
     Progress admit(PublishCommand command) {
-        if (regional) {
+        if (regional || command.numbered() != null) {
             if (holding()) {
                 held.add(command);
             }

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.consensus.link.ClusterFeature;
@@ -19,8 +21,10 @@ import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.jetstream.state.header.ProducerPart;
+import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.mqtt.AddedHeaders;
+import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -82,6 +86,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** The fast batch it belongs to, or null. */
     private final FastBatchPart fast;
 
+    /** Null unless the publisher's node keeps the message until it has an answer. */
+    private final NumberedRequests.Request numbered;
+
     /** The message's producer headers, or null. */
     private final ProducerPart producer;
 
@@ -99,6 +106,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** Whether it came from MQTT and lost the headers that say so. Set before the loop sees it. */
     private boolean trimmed;
 
+    /** The bytes of the record that only number it. */
+    private final int numberBytes;
+
     private int growth;
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
@@ -112,6 +122,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
             int payloadOffset,
             ProducerPart producer) {
         this.producer = producer;
+        this.numbered = (NumberedRequests.Request) message.admitted();
+        this.numberBytes = headLength(stream, numbered) - headLength(stream, null);
         this.stream = stream;
         this.intake = intake;
         this.arrival = arrival;
@@ -124,7 +136,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         int headers = payloadOffset - headersOffset;
         boolean ordinary = headers == 0 || LegacyHeaders.agreeWithoutBatch(record, headersOffset, headers);
         if (producer == null && !ordinary && !LegacyHeaders.agree(record, headersOffset, headers)) {
-            record[0] = (byte) RecordType.PUBLISH_V2.code();
+            record[numbered == null ? 0 : headLength(stream, numbered) - 1] = (byte) RecordType.PUBLISH_V2.code();
         }
         this.fast = FastBatchPart.of(reply, record, headersOffset, headers);
         this.batch = ordinary || fast != null ? null : BatchPart.of(record, headersOffset, headers);
@@ -137,13 +149,13 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         byte[] trimmed = trimmedHeaders(stream.machine().config().maxMsgSize(), message);
         int headers = trimmed == null ? message.headersLength() : trimmed.length;
         int payload = message.payloadLength();
-        int head = 1
-                + ByteWriter.varintBytes(stream.id())
+        NumberedRequests.Request numbered = (NumberedRequests.Request) message.admitted();
+        int head = headLength(stream, numbered)
                 + ByteWriter.varintBytes(subject.length())
                 + subject.length()
                 + ByteWriter.varintBytes(headers);
         ByteWriter out = new ByteWriter(head + headers + payload);
-        out.u8(RecordType.PUBLISH.code()).varint(stream.id()).latin(subject).varint(headers);
+        head(out, RecordType.PUBLISH, stream, numbered).latin(subject).varint(headers);
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);
         byte[] record = out.array();
@@ -158,7 +170,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         ProducerPart producer = headers == 0 ? null : ProducerPart.of(record, headersAt, headers);
         if (producer != null && producer.problem() == null) {
             byte[] stored = producer.stored();
-            record = onceRecord(stream, sequenceOf(producer), subject, stored, record, payloadAt);
+            record = onceRecord(stream, numbered, sequenceOf(producer), subject, stored, record, payloadAt);
             payloadAt = record.length - payload;
             headersAt = payloadAt - stored.length;
         }
@@ -166,6 +178,38 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
                 new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt, producer);
         command.trimmed = trimmed != null;
         return command;
+    }
+
+    /** Writes what precedes the body of a publish's record. */
+    private static ByteWriter head(
+            ByteWriter out, RecordType type, StreamWriter stream, NumberedRequests.Request numbered) {
+        if (numbered == null) {
+            return out.u8(type.code()).varint(stream.id());
+        }
+        RequestId id = numbered.id();
+        out.u8(RecordType.NUMBERED.code()).varint(stream.id());
+        return out.int64(id.sender())
+                .varint(id.number())
+                .varint(id.number() - id.oldestOpen())
+                .u8(type.code());
+    }
+
+    private static int headLength(StreamWriter stream, NumberedRequests.Request numbered) {
+        int plain = 1 + ByteWriter.varintBytes(stream.id());
+        if (numbered == null) {
+            return plain;
+        }
+        RequestId id = numbered.id();
+        return plain
+                + Long.BYTES
+                + ByteWriter.varintBytes(id.number())
+                + ByteWriter.varintBytes(id.number() - id.oldestOpen())
+                + 1;
+    }
+
+    /** Null unless the publisher's node keeps the message until it has an answer. */
+    public NumberedRequests.Request numbered() {
+        return numbered;
     }
 
     /** Null unless the message fits only without its {@link AddedHeaders}. */
@@ -193,10 +237,16 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     /** Encodes a {@link RecordType#PUBLISH_ONCE} whose payload is {@code bytes} from {@code offset} on. */
     static byte[] onceRecord(
-            StreamWriter stream, ProducerSequence produced, String subject, byte[] headers, byte[] bytes, int offset) {
+            StreamWriter stream,
+            NumberedRequests.Request numbered,
+            ProducerSequence produced,
+            String subject,
+            byte[] headers,
+            byte[] bytes,
+            int offset) {
         int length = bytes.length - offset;
-        ByteWriter out = new ByteWriter(64 + subject.length() + headers.length + length);
-        produced.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(stream.id()));
+        ByteWriter out = new ByteWriter(96 + subject.length() + headers.length + length);
+        produced.write(head(out, RecordType.PUBLISH_ONCE, stream, numbered));
         return out.latin(subject).block(headers).raw(bytes, offset, length).toBytes();
     }
 
@@ -228,7 +278,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     /** Whether the stream has already stored this sequence of the message's producer. */
     boolean isRepeat() {
-        return record[0] == RecordType.PUBLISH_ONCE.code()
+        return producer != null
+                && producer.problem() == null
                 && stream.machine().features().producers().check(sequenceOf(producer))
                         == ProducerSequences.Verdict.STORED_BEFORE;
     }
@@ -259,7 +310,21 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         drop();
         // The other group may have received the batch itself, unless it came early.
         if (batch == null || early) {
-            stream.notTaken(reply);
+            stream.replies().notTaken(this);
+        }
+    }
+
+    @Override
+    public void notProposed(Throwable cause) {
+        drop();
+        stream.replies().notTaken(this);
+    }
+
+    @Override
+    public void unknown(Throwable cause) {
+        drop();
+        if (numbered != null) {
+            numbered.answer(Outcome.UNKNOWN);
         }
     }
 
@@ -357,7 +422,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     @Override
     public ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch) {
-        if (producer != null) {
+        if (producer != null || numbered != null) {
             return RecordApplier.applyUnlogged(machine, now, record);
         }
         machine.publish(now, subject, record, headersOffset, headersLength(), payloadOffset, payloadLength(), scratch);
@@ -369,6 +434,10 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         if (result == ApplyResult.GONE && stream.account().loopContext().clustered()) {
             // It moved on meanwhile, and the message follows it.
             stream.park(this);
+            return;
+        }
+        if (result == ApplyResult.Status.ABSENT && numbered != null) {
+            answerAgain();
             return;
         }
         if (producer != null
@@ -393,15 +462,33 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         drop();
         switch (result) {
             case PublishResult published -> stream.replies().published(this, published);
-            case ApplyResult.Refused refused -> stream.refuse(reply, refused.error());
-            case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
+            case ApplyResult.Refused refused -> stream.replies().refuse(this, refused.error());
+            case null, default -> stream.replies().refuse(this, JsError.STREAM_INVALID.of());
+        }
+    }
+
+    /** What the stream knows of a numbered publish. */
+    RecentPublishes.Seen seen() {
+        return stream.machine()
+                .features()
+                .recentPublishes()
+                .find(numbered.id().sender(), numbered.id().number());
+    }
+
+    /** Answers a resent publish that the stream has seen before. */
+    private void answerAgain() {
+        if (seen() instanceof RecentPublishes.Outcome first) {
+            applied(PublishResult.repeating(first));
+        } else {
+            drop();
+            stream.replies().withoutOutcome(this);
         }
     }
 
     /** What the message counts for while it waits, at least what it will count for once stored. */
     @Override
     public int cost() {
-        return record.length + growth + StreamWriter.STORING_OVERHEAD;
+        return record.length - numberBytes + growth + StreamWriter.STORING_OVERHEAD;
     }
 
     /** An increment takes over headers of its counter's last message, so it counts for that message too. Call once. */

@@ -14,6 +14,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.stream.PublishCommand.Progress;
 import io.penstock.jetstream.stream.PublishCommand.Stage;
+import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.protocol.binary.ByteReader;
@@ -65,7 +66,9 @@ final class PublishPipeline {
 
     /** Takes a message; on the publisher's event loop. */
     void receive(InboundMessage message) {
-        if (message.isHidden()) {
+        if (message.isHidden()
+                || (message.admitted() instanceof NumberedRequests.Request request
+                        && !request.claim(writer.machine()))) {
             return;
         }
         PublishCommand command = command(message);
@@ -79,7 +82,10 @@ final class PublishPipeline {
             return;
         }
         command.countIfUnheard(JsError.STREAM_TOO_MANY_REQUESTS.of());
-        if (message.reply() != null) {
+        if (command.numbered() != null) {
+            // Its sender's window bounds what these tasks hold.
+            loop.execute(() -> writer.replies().overloaded(command));
+        } else if (message.reply() != null) {
             String reply = message.reply();
             loop.execute(() -> writer.replies().overloaded(reply));
         } else {
@@ -121,9 +127,11 @@ final class PublishPipeline {
         // Once the next leader listens, it may have received a new message too, unless both share a queue group.
         // The target of a move may also have received one that has waited here.
         boolean waited = command.stage() != Stage.ARRIVAL && (command.early() || !ownership.heardElsewhere());
-        boolean onlyHere = waited || writer.account().loopContext().regional();
+        boolean onlyHere = waited
+                || command.numbered() != null
+                || writer.account().loopContext().regional();
         if (onlyHere || !writer.account().hasInterest(command.subject())) {
-            writer.notTaken(command.reply());
+            writer.replies().notTaken(command);
         }
     }
 
@@ -235,7 +243,7 @@ final class PublishPipeline {
 
     /** See {@link StreamLeader#storeOnce}. */
     void storeOnce(ProducerSequence produced, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
-        byte[] record = PublishCommand.onceRecord(writer, produced, subject, headers, payload, 0);
+        byte[] record = PublishCommand.onceRecord(writer, null, produced, subject, headers, payload, 0);
         write(record, record.length + StreamWriter.STORING_OVERHEAD, true, result -> {
             if (result instanceof PublishResult published) {
                 ApiError error = published.error;
@@ -264,7 +272,7 @@ final class PublishPipeline {
             command.traceRefusal(refused);
             command.countIfUnheard(refused);
             command.drop();
-            writer.refuse(command.reply(), refused);
+            writer.replies().refuse(command, refused);
         }
     }
 

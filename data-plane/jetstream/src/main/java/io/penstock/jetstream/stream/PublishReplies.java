@@ -1,12 +1,14 @@
 package io.penstock.jetstream.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.mqtt.UnheardRefusals;
 import io.penstock.protocol.Subjects;
@@ -61,6 +63,16 @@ final class PublishReplies {
         }
     }
 
+    private void answer(PublishCommand command, byte[] headers, byte[] payload) {
+        if (command.numbered() == null) {
+            send(command.reply(), headers, payload);
+        } else if (wanted(command.reply())) {
+            command.numbered().answer(headers, payload);
+        } else {
+            command.numbered().answer(Outcome.DONE);
+        }
+    }
+
     private boolean wanted(String reply) {
         return reply != null && !machine.config().noAck();
     }
@@ -68,10 +80,10 @@ final class PublishReplies {
     void published(PublishCommand command, PublishResult result) {
         timed(command.arrival(), 1);
         if (result.error != null) {
-            refuse(command.reply(), result.error);
-        } else if (wanted(command.reply())) {
-            send(
-                    command.reply(),
+            sendRefusal(command, Headers.NONE, result.error);
+        } else if (wanted(command.reply()) || command.numbered() != null) {
+            answer(
+                    command,
                     Headers.NONE,
                     result.total == null
                             ? pubAcks.accepted(result.sequence, result.duplicate)
@@ -140,6 +152,56 @@ final class PublishReplies {
             send(reply, TOO_MANY, pubAcks.refused(JsError.STREAM_TOO_MANY_REQUESTS.of()));
         } else {
             refusedUnheard();
+        }
+    }
+
+    /** Refuses a publish that did not get into the log. */
+    void refuse(PublishCommand command, ApiError error) {
+        refuseUnlessSeen(command, Headers.NONE, error);
+    }
+
+    void overloaded(PublishCommand command) {
+        refuseUnlessSeen(command, TOO_MANY, JsError.STREAM_TOO_MANY_REQUESTS.of());
+    }
+
+    /** An earlier transmission of a resent publish may be stored, or on its way into the log. */
+    private void refuseUnlessSeen(PublishCommand command, byte[] headers, ApiError error) {
+        if (command.numbered() == null || !command.numbered().id().repeated()) {
+            sendRefusal(command, headers, error);
+        } else if (command.seen() instanceof RecentPublishes.Outcome first) {
+            published(command, PublishResult.repeating(first));
+        } else if (command.seen() == RecentPublishes.Unrecorded.FORGOTTEN) {
+            withoutOutcome(command);
+        } else if (command.numbered().mayHavePendingCopy() || !command.stream().owned()) {
+            command.numbered().answer(Outcome.NOT_TAKEN);
+        } else {
+            sendRefusal(command, headers, error);
+        }
+    }
+
+    private void sendRefusal(PublishCommand command, byte[] headers, ApiError error) {
+        if (wanted(command.reply())) {
+            answer(command, headers, pubAcks.refused(error));
+        } else {
+            refusedUnheard();
+            answer(command, Headers.NONE, Headers.NONE);
+        }
+    }
+
+    /** Ends a resent publish that is too late to be stored. Its publisher is told only if it surely was not stored. */
+    void withoutOutcome(PublishCommand command) {
+        if (command.seen() == RecentPublishes.Unrecorded.OVERTAKEN) {
+            answer(command, NOT_TAKEN, Headers.NONE);
+        } else {
+            command.numbered().answer(Outcome.DONE);
+        }
+    }
+
+    void notTaken(PublishCommand command) {
+        if (command.numbered() == null) {
+            notTaken(command.reply());
+        } else {
+            command.numbered().answer(Outcome.NOT_TAKEN);
         }
     }
 

@@ -20,6 +20,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.jetstream.stream.usage.StreamUsage;
@@ -48,6 +49,7 @@ public final class StreamLeader implements StreamEvents {
     private final Ownership ownership;
     private final PublishPipeline publishes;
     private final StreamSubscriptions subscriptions;
+    private final NumberedRequests numbered;
     private final LedConsumers consumers;
     private final DeferredCleanup cleanup;
     private final ExpiryTimer expiry;
@@ -92,6 +94,7 @@ public final class StreamLeader implements StreamEvents {
         this.publishes =
                 new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
         this.subscriptions = new StreamSubscriptions(account, requests, (StreamHandler) publishes::receive);
+        this.numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
         this.expiry = new ExpiryTimer(group, machine);
         this.cleanup = new DeferredCleanup(group, machine);
         this.consumers =
@@ -211,6 +214,12 @@ public final class StreamLeader implements StreamEvents {
         cleanup.start();
         expiry.start();
         startFeatures();
+        // The replica subscribes to direct gets later in this turn.
+        group.loopContext().defer(() -> {
+            if (serving) {
+                numbered.start();
+            }
+        });
     }
 
     private void startFeatures() {
@@ -241,6 +250,7 @@ public final class StreamLeader implements StreamEvents {
     }
 
     void stopListening() {
+        numbered.stop();
         subscriptions.none();
     }
 
@@ -274,6 +284,7 @@ public final class StreamLeader implements StreamEvents {
     /** @param reason the status that waiting pulls get */
     private void stopParts(String reason) {
         serving = false;
+        numbered.stop();
         features.stop();
         consumers.stop(reason);
         cleanup.stop();

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p>With gateways it takes publishes and pulls in a queue group. If streams of two regions want a message, exactly one gets
  * it, and that of the sender's region comes first.
  */
-final class StreamSubscriptions {
+public final class StreamSubscriptions {
     /** Clients cannot join a queue group with this prefix. The broker's {@code DeliveryPlan} knows the name of the one for publishes. */
     private static final String QUEUE_PREFIX = "_sys_penstock_";
 
@@ -46,11 +46,16 @@ final class StreamSubscriptions {
     /** A stream of an importing account, or of another domain behind a leaf link, must get its own copy. */
     private static String queue(AccountContext account, String use) {
         LoopContext loop = account.loopContext();
-        return loop.regional()
-                ? QUEUE_PREFIX
-                        + use
-                        + NatsHash.of(account.name() + " " + loop.options().domain())
-                : "";
+        return loop.regional() ? queue(use, account.name(), loop.options().domain()) : "";
+    }
+
+    private static String queue(String use, String account, String domain) {
+        return QUEUE_PREFIX + use + NatsHash.of(account + " " + domain);
+    }
+
+    /** The queue group in which the account's streams take publishes on a node with gateways. */
+    public static String publishQueue(String account, String domain) {
+        return queue("publish_", account, domain);
     }
 
     /**

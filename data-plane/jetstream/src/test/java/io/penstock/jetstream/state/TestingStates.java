@@ -55,6 +55,7 @@ public final class TestingStates {
 
     private static Consumer<StreamMachine> sample(StateKind kind, String subject) {
         return switch (kind) {
+            case RECENT_PUBLISHES -> applying(RecordType.NUMBERED, numbered(subject));
             case IMPORT_PARTS ->
                 stream -> StreamCopy.takePart(stream, new StatePart(7, 5, 0, ByteBuffer.wrap(new byte[] {1, 2, 3})));
             case MQTT_SESSIONS ->
@@ -112,6 +113,12 @@ public final class TestingStates {
     private static Entry schedule(String subject) {
         return TestingRecords.publish(
                 subject + "b", "Nats-Schedule: @at 2100-01-01T00:00:00Z\r\nNats-Schedule-Target: " + subject + "c\r\n");
+    }
+
+    private static byte[] numbered(String subject) {
+        ByteWriter out = new ByteWriter(64).int64(21).varint(22).varint(1).u8(RecordType.PUBLISH.code());
+        byte[] publish = TestingRecords.publish(subject + "e", "").body();
+        return out.raw(publish, 0, publish.length).toBytes();
     }
 
     private static byte[] produced(String subject) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.stream;
 
 import io.penstock.broker.internal.ReadMarks;
+import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.group.Freshness;
@@ -25,7 +26,6 @@ import java.util.function.BiConsumer;
  */
 final class WaitingGets {
     private static final long POLL_NANOS = 20_000_000L;
-    private static final long MAX_WAIT_NANOS = 3_000_000_000L;
 
     /** Bounds the waiting gets of one account. */
     private static final int MAX_WAITING_BYTES = 4 << 20;
@@ -148,7 +148,7 @@ final class WaitingGets {
                 + call.reply().length()
                 + call.headers().length
                 + call.body().length;
-        if (loop.steady() - call.heard() > MAX_WAIT_NANOS
+        if (loop.steady() - call.heard() > StreamLeaders.MAX_WAIT_NANOS
                 || waitingBytes.getOrDefault(account.name(), 0) + bytes > MAX_WAITING_BYTES) {
             DirectReply.status(call, "503 No Leader", "");
             return;

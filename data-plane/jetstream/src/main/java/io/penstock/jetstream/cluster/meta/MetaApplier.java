@@ -15,6 +15,9 @@ import java.util.function.UnaryOperator;
 final class MetaApplier {
     /** Written by the control loop, read by any thread. */
     private volatile MetaState state;
+
+    /** Replaced after each entry. */
+    volatile Object version = new Object();
     /** The subjects of the streams, by account. Other loops read them, so each tree is guarded by itself. */
     private final Map<String, SubjectTree> subjects = new ConcurrentHashMap<>();
 

@@ -171,6 +171,11 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
         return applier.overlapping(account, subject, without);
     }
 
+    /** An object that is replaced after each change of {@link #state} and {@link #overlapping}. Any thread. */
+    public Object version() {
+        return applier.version;
+    }
+
     /** The last entry applied. */
     public long appliedIndex() {
         return appliedIndex;
@@ -234,6 +239,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
         for (MetaRecord record : MetaRecord.decode(entry, length)) {
             accepted &= applier.apply(index, timestampNanos, record, live, observer);
         }
+        applier.version = new Object();
         observer.entryApplied();
         if (attachment instanceof Outcome outcome) {
             outcome.applied(accepted);

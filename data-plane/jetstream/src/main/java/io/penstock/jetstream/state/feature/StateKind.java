@@ -12,6 +12,8 @@ import java.util.List;
 public enum StateKind {
     /** A restored standby takes a whole cut. */
     STANDBY(9, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
+    /** Nodes resend only to the stream that they first sent to. */
+    RECENT_PUBLISHES(8, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** Only an unfinished import or cut has them. */
     IMPORT_PARTS(7, Transfer.MOVE, Transfer.BACKUP, Transfer.FAILOVER),
     /** A queue cannot have a mirror. */

@@ -1,0 +1,56 @@
+package io.penstock.broker.internal;
+
+import java.util.function.Consumer;
+
+/** Tells a client's node where the leaders of its cluster's streams are. Any thread. */
+public interface StreamLeaders {
+    /** How long requests wait for a leader; below the default timeout of most clients. */
+    long MAX_WAIT_NANOS = 4_000_000_000L;
+
+    /** An object that is replaced whenever a publish subject may belong to another stream. */
+    Object version();
+
+    /** The stream whose leader takes this publish, ack, pull or get, or null if the message needs only ordinary routing. */
+    Target find(String account, String subject);
+
+    /** The leader of a Raft group in one term. */
+    record Leader(String group, String node, long term) {}
+
+    /** Identifies a stream. */
+    record Key(String account, long generation) {}
+
+    /** One stream. */
+    interface Target {
+        Key key();
+
+        boolean isReplicated();
+
+        /** The last known leader. Null if the stream is gone, or its group has had no quorum for {@link #MAX_WAIT_NANOS}. */
+        Leader leader();
+
+        /** Whether the stream takes publishes in this queue group. */
+        boolean hasQueue(byte[] name);
+
+        /** Whether a node belongs to the stream's cluster, and so understands numbered requests. */
+        boolean isMember(String node);
+
+        /** As {@link Receiver#admit}, at the stream's leader on this node. */
+        Admitted admit(RequestId id, Consumer<byte[]> answers);
+    }
+
+    /** Takes the numbered requests of a stream on its leader. */
+    interface Receiver {
+        /**
+         * Returns null unless this node leads the stream in the request's term, and has admitted the previous request.
+         *
+         * @param answers sends an {@link AnswerBatch} to the request's sender
+         */
+        Admitted admit(RequestId id, Consumer<byte[]> answers);
+    }
+
+    /** A request that its leader will answer. */
+    interface Admitted {
+        /** @param received whether a subscription of JetStream got the request */
+        void routed(boolean received);
+    }
+}

@@ -1,0 +1,49 @@
+package io.penstock.broker.resend;
+
+import io.penstock.broker.internal.RequestId;
+
+/** A request in a {@link RequestQueue}, which guards its fields. */
+public abstract class OpenRequest {
+    /** How often a request may be sent. */
+    public enum Policy {
+        /** It is resent until it has an answer. */
+        REPEATABLE,
+        /** It is resent only if no leader can have taken it. */
+        AT_MOST_ONCE,
+        /** It waits for its turn, and then takes ordinary routing. */
+        UNNUMBERED
+    }
+
+    final RequestId.Kind kind;
+    final Policy policy;
+    final int bytes;
+
+    long number;
+    long addedAt;
+
+    /** The attempt in which it was last sent. */
+    long attempt;
+
+    /** How many of its transmissions a leader may have taken. */
+    int copies;
+
+    boolean closed;
+
+    protected OpenRequest(RequestId.Kind kind, Policy policy, int bytes) {
+        this.kind = kind;
+        this.policy = policy;
+        this.bytes = bytes;
+    }
+
+    /** Sends it to the leader. On the sender's thread. */
+    protected abstract void send(RequestId id);
+
+    /** Routes it by interest, and refuses it if nobody listens. On the sender's thread. */
+    protected abstract void route();
+
+    /** Tells the client that nobody took it. Any thread. */
+    protected abstract void refuse();
+
+    /** Any thread. */
+    protected abstract void answer(byte[] headers, byte[] payload);
+}

@@ -1,0 +1,344 @@
+package io.penstock.broker.resend;
+
+import io.penstock.broker.internal.AnswerBatch.Answer;
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.RequestId;
+import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.broker.resend.OpenRequest.Policy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/**
+ * One sender's unanswered requests for one stream, in order. When the leader changes or refuses one, a new attempt starts
+ * from the oldest. That one is sent alone, and the others follow once it has an answer.
+ *
+ * <p>Any thread may call {@link #answered}; the rest is for the sender's thread. Nothing is sent under the lock.
+ */
+public final class RequestQueue {
+    /** Publishers pause while more than this is unanswered. */
+    private static final long WINDOW_BYTES = 8 << 20;
+
+    /** Bounds what one {@link #step} sends, so that the event loop serves other accounts in between. */
+    private static final long STEP_BYTES = 1 << 20;
+
+    /** A leader that answers nothing for this long may be gone. No election begins sooner. */
+    private static final long STALL_NANOS = 1_000_000_000L;
+
+    /** A request without an answer is forgotten after this time. */
+    private static final long MAX_AGE_NANOS = 60_000_000_000L;
+
+    private static final long MAX_BACKOFF_NANOS = 100_000_000L;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** The identity and the counters that all queues of one thread share, so that a stream never sees a number again. */
+    public static final class Sender {
+        private final long id;
+        private final AtomicLong attempts = new AtomicLong();
+        private long requests;
+
+        public Sender(long id) {
+            this.id = id;
+        }
+    }
+
+    private final Sender sender;
+    private final long generation;
+    private final LongConsumer freed;
+
+    /** The requests that may be sent or resent, by number. */
+    private final SequencedMap<Long, OpenRequest> open = new LinkedHashMap<>();
+
+    /** Those of them that this attempt has not sent. */
+    private final ArrayDeque<OpenRequest> unsent = new ArrayDeque<>();
+
+    /** Requests that will not be resent, but whose answer may still come. */
+    private final SequencedMap<Long, OpenRequest> abandoned = new LinkedHashMap<>();
+
+    /** Requests on whose subject the leader does not listen. */
+    private final List<OpenRequest> unwanted = new ArrayList<>();
+
+    private final List<ReadPause> paused = new ArrayList<>();
+
+    private long lastNumber;
+    private long openBytes;
+    private long freedBytes;
+
+    private boolean reachable;
+    private long term;
+    private long attempt;
+    private long lastSent;
+    private int inFlight;
+    private boolean probing;
+
+    private long retryAt;
+    private long progressAt;
+    private long waitingSince = NEVER;
+
+    /** @param freed gets the bytes of requests that have left the queue */
+    public RequestQueue(Sender sender, long generation, LongConsumer freed) {
+        this.sender = sender;
+        this.generation = generation;
+        this.freed = freed;
+        this.lastNumber = sender.requests;
+    }
+
+    /** The leader, or the route to it, has changed. */
+    public synchronized void leaderChanged(boolean canReach, long newTerm, long now) {
+        reachable = canReach;
+        term = newTerm;
+        retryAt = now;
+        if (open.isEmpty()) {
+            waitingSince = NEVER;
+        }
+        rewind();
+    }
+
+    private void rewind() {
+        attempt = sender.attempts.incrementAndGet();
+        inFlight = 0;
+        probing = !open.isEmpty();
+        unsent.clear();
+        unsent.addAll(open.values());
+    }
+
+    /** Adds a request. Returns the id with which the caller must send it now, or null if it has to wait. */
+    public synchronized RequestId add(OpenRequest request, long now) {
+        sender.requests++;
+        request.number = ++lastNumber;
+        request.addedAt = now;
+        open.put(request.number, request);
+        openBytes += request.bytes;
+        if (unsent.isEmpty() && request.policy != Policy.UNNUMBERED && maySend(now)) {
+            return transmit(request, now);
+        }
+        unsent.add(request);
+        return null;
+    }
+
+    private boolean maySend(long now) {
+        return reachable && now - retryAt >= 0 && (!probing || inFlight == 0);
+    }
+
+    private boolean leaderAnswers(long now) {
+        return maySend(now) && (inFlight == 0 || now - progressAt < STALL_NANOS);
+    }
+
+    /** Whether a message that takes ordinary routing now stays behind the requests in this queue. */
+    public synchronized boolean mayBypass(long now) {
+        return unsent.isEmpty() && leaderAnswers(now);
+    }
+
+    private RequestId transmit(OpenRequest request, long now) {
+        long previous = inFlight == 0 ? 0 : lastSent;
+        if (inFlight++ == 0) {
+            progressAt = now;
+        }
+        lastSent = request.number;
+        request.attempt = attempt;
+        boolean repeated = request.copies++ > 0;
+        return new RequestId(
+                request.kind,
+                sender.id,
+                generation,
+                term,
+                attempt,
+                request.number,
+                previous,
+                oldest(open).number,
+                repeated);
+    }
+
+    /** Sends what may go now, and ends the waits that are too long. */
+    public void step(long now) {
+        List<Runnable> work = new ArrayList<>(0);
+        synchronized (this) {
+            unwanted.forEach(request -> work.add(request::route));
+            unwanted.clear();
+            forgetOld(open, now);
+            forgetOld(abandoned, now);
+            if (!unsent.isEmpty() && waitingSince == NEVER) {
+                waitingSince = now;
+            }
+            if (!unsent.isEmpty() && now - waitingSince >= StreamLeaders.MAX_WAIT_NANOS) {
+                closeAll(work);
+            } else {
+                sendUnsent(work, now);
+            }
+            release(work);
+        }
+        work.forEach(Runnable::run);
+    }
+
+    private void forgetOld(SequencedMap<Long, OpenRequest> requests, long now) {
+        while (!requests.isEmpty() && now - oldest(requests).addedAt > MAX_AGE_NANOS) {
+            forget(oldest(requests));
+        }
+    }
+
+    private static OpenRequest oldest(SequencedMap<Long, OpenRequest> requests) {
+        return requests.firstEntry().getValue();
+    }
+
+    private void sendUnsent(List<Runnable> work, long now) {
+        for (long bytes = 0; bytes < STEP_BYTES && !unsent.isEmpty(); bytes += unsent.remove().bytes) {
+            OpenRequest request = unsent.element();
+            if (request.closed) {
+                continue;
+            }
+            if (request.policy == Policy.UNNUMBERED ? !leaderAnswers(now) : !maySend(now)) {
+                return;
+            }
+            if (request.policy == Policy.UNNUMBERED) {
+                waitingSince = NEVER;
+                forget(request);
+                work.add(request::route);
+            } else if (request.policy == Policy.AT_MOST_ONCE && request.copies > 0) {
+                abandon(request);
+            } else {
+                RequestId id = transmit(request, now);
+                work.add(() -> request.send(id));
+            }
+        }
+    }
+
+    /** Ends all waits, because there is no leader to wait for. */
+    public void giveUp() {
+        List<Runnable> work = new ArrayList<>(0);
+        synchronized (this) {
+            closeAll(work);
+            release(work);
+        }
+        work.forEach(Runnable::run);
+    }
+
+    /** A request that a leader may have taken gets no refusal, because its client would then repeat it. */
+    private void closeAll(List<Runnable> work) {
+        while (!open.isEmpty()) {
+            OpenRequest request = oldest(open);
+            if (request.copies > 0) {
+                abandon(request);
+            } else {
+                forget(request);
+                work.add(request::route);
+            }
+        }
+        rewind();
+    }
+
+    public void answered(List<Answer> answers, long now) {
+        List<Runnable> work = new ArrayList<>(answers.size());
+        synchronized (this) {
+            for (Answer answer : answers) {
+                OpenRequest request = open.get(answer.number());
+                request = request == null ? abandoned.get(answer.number()) : request;
+                if (request != null) {
+                    take(request, answer, work, now);
+                }
+            }
+            release(work);
+        }
+        work.forEach(Runnable::run);
+    }
+
+    private void take(OpenRequest request, Answer answer, List<Runnable> work, long now) {
+        switch (answer.outcome()) {
+            case ANSWERED -> {
+                // A later transmission may succeed where this one was refused.
+                if (answer.attempt() == request.attempt) {
+                    complete(request, now);
+                    work.add(() -> request.answer(answer.headers(), answer.payload()));
+                }
+            }
+            case DONE -> complete(request, now);
+            case NO_SUBSCRIBER -> {
+                request.copies--;
+                if (answer.attempt() == request.attempt) {
+                    complete(request, now);
+                    if (request.copies == 0) {
+                        unwanted.add(request);
+                    }
+                }
+            }
+            case NOT_TAKEN -> {
+                if (--request.copies == 0 && request.closed) {
+                    forget(request);
+                    work.add(request::refuse);
+                }
+                retry(answer, now);
+            }
+            case UNKNOWN -> retry(answer, now);
+        }
+    }
+
+    private void retry(Answer answer, long now) {
+        if (answer.attempt() == attempt) {
+            retryAt = now + (waitingSince == NEVER ? 0 : Math.min((now - waitingSince) / 8, MAX_BACKOFF_NANOS));
+            rewind();
+        }
+    }
+
+    private void complete(OpenRequest request, long now) {
+        probing &= request.attempt != attempt;
+        progressAt = now;
+        waitingSince = NEVER;
+        forget(request);
+    }
+
+    private void forget(OpenRequest request) {
+        if (request.closed) {
+            abandoned.remove(request.number);
+        } else {
+            close(request);
+        }
+        freedBytes += request.bytes;
+    }
+
+    private void abandon(OpenRequest request) {
+        close(request);
+        abandoned.put(request.number, request);
+    }
+
+    /** The request will not be sent again. */
+    private void close(OpenRequest request) {
+        request.closed = true;
+        openBytes -= request.bytes;
+        inFlight -= request.attempt == attempt ? 1 : 0;
+        open.remove(request.number);
+    }
+
+    private void release(List<Runnable> work) {
+        if (freedBytes > 0) {
+            freed.accept(freedBytes);
+            freedBytes = 0;
+        }
+        if (!paused.isEmpty() && openBytes < WINDOW_BYTES - WINDOW_BYTES / 4) {
+            paused.forEach(pause -> work.add(pause::resume));
+            paused.clear();
+        }
+    }
+
+    /** Pauses the message's publisher while the window is full. */
+    synchronized void slowDown(InboundMessage message) {
+        if (openBytes >= WINDOW_BYTES) {
+            paused.add(message.pausePublisher());
+        }
+    }
+
+    public synchronized boolean hasOpenRequests() {
+        return !open.isEmpty();
+    }
+
+    /** Whether the queue can be dropped. After a wait in vain it stays for a while, so that later requests fail quickly. */
+    public synchronized boolean isIdle(long now) {
+        return open.isEmpty()
+                && abandoned.isEmpty()
+                && unwanted.isEmpty()
+                && (waitingSince == NEVER || now - progressAt > 2 * StreamLeaders.MAX_WAIT_NANOS);
+    }
+}

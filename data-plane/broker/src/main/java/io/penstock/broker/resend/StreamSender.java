@@ -1,0 +1,126 @@
+package io.penstock.broker.resend;
+
+import io.penstock.broker.internal.AnswerBatch;
+import io.penstock.broker.internal.RequestId;
+import io.penstock.broker.internal.StreamLeaders.Leader;
+import io.penstock.broker.internal.StreamLeaders.Target;
+import io.penstock.broker.memory.MemoryShare;
+import io.penstock.broker.resend.OpenRequest.Policy;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.LeaderRouter;
+import io.penstock.broker.routing.RemoteServer;
+import io.penstock.broker.routing.Router;
+import io.penstock.broker.routing.RoutingAccount;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Sends the requests of one event loop's clients to one stream's leader. Owned by that loop, but for {@link #answered}. */
+final class StreamSender {
+    private static final byte[] OTHERS = ResendMark.OTHERS.encode();
+    private static final byte[] JETSTREAM = ResendMark.JETSTREAM.encode();
+
+    private final String self;
+    private final Router router;
+    private final Consumer<byte[]> localAnswers;
+    private final MemoryShare memory;
+    private final RequestQueue queue;
+
+    private RoutingAccount account;
+    private Target stream;
+    private Leader leader;
+
+    /** Null while the leader is on this node or out of reach. */
+    private RemoteServer route;
+
+    StreamSender(String self, Router router, RequestQueue.Sender sender, RoutingAccount account, Target stream) {
+        this.self = self;
+        this.router = router;
+        this.account = account;
+        this.stream = stream;
+        this.memory = account.memory().input();
+        this.localAnswers = batch -> router.leaders().resender().answered(account, batch);
+        this.queue = new RequestQueue(sender, stream.key().generation(), memory::release);
+    }
+
+    /** Returns false if the message is left to ordinary routing. */
+    boolean take(Envelope message, Target current, long now) {
+        account = message.account();
+        stream = current;
+        if (!followLeader(now) || !(stream.isReplicated() || queue.hasOpenRequests())) {
+            return false;
+        }
+        RequestId.Kind kind = ClientRequest.kindOf(message);
+        Policy policy = ClientRequest.policyOf(message, kind);
+        if (policy == Policy.UNNUMBERED && queue.mayBypass(now)) {
+            return false;
+        }
+        boolean fits = memory.tryChargeSpare(ClientRequest.bytesOf(message));
+        if (!fits && queue.mayBypass(now)) {
+            return false;
+        }
+        ClientRequest request = new ClientRequest(this, message, kind, policy);
+        RequestId id = fits ? queue.add(request, now) : null;
+        if (id != null && route != null) {
+            router.leaders().toOthers(message, stream, OTHERS, route, ResendMark.FIRST.encode(id));
+        } else {
+            if (id != null) {
+                MarkedMessages.toLeader(router, message, stream, id, localAnswers);
+            }
+            router.leaders().toOthers(message, stream, OTHERS, null, null);
+        }
+        if (!fits) {
+            request.refuse();
+        }
+        queue.slowDown(message);
+        return true;
+    }
+
+    /** Tells the queue of a new leader or route. Returns false if there is no leader to wait for. */
+    private boolean followLeader(long now) {
+        Leader current = stream.leader();
+        if (current == null) {
+            leader = null;
+            queue.giveUp();
+            return false;
+        }
+        boolean local = current.node().equals(self);
+        boolean same = current.equals(leader);
+        if (same && (local || (route != null && !route.isClosing()))) {
+            return true;
+        }
+        RemoteServer found = local ? null : LeaderRouter.routeTo(account, current.node());
+        if (!same || found != route) {
+            leader = current;
+            route = found;
+            queue.leaderChanged(local || found != null, current.term(), now);
+        }
+        return true;
+    }
+
+    /** Returns true when there is nothing left to do. */
+    boolean step(long now) {
+        followLeader(now);
+        queue.step(now);
+        return queue.isIdle(now);
+    }
+
+    void resend(Envelope message, RequestId id) {
+        if (route == null) {
+            MarkedMessages.toLeader(router, message, stream, id, localAnswers);
+        } else {
+            router.leaders().toNode(message, route, ResendMark.RESENT.encode(id));
+        }
+    }
+
+    boolean routeByInterest(Envelope message) {
+        return router.leaders().toJetStream(message, stream, JETSTREAM);
+    }
+
+    void answered(List<AnswerBatch.Answer> answers) {
+        queue.answered(answers, System.nanoTime());
+    }
+
+    Router router() {
+        return router;
+    }
+}

@@ -1,0 +1,210 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.broker.internal.ClusterTraffic;
+import io.penstock.broker.internal.RequestId;
+import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.FormerNames;
+import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.meta.SoloNames;
+import io.penstock.jetstream.config.ReplicaCount;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.stream.StreamSubscriptions;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Finds the stream of a request in the metadata, and its leader in the {@link GroupLeaders}. Any thread. */
+public final class ClusterLeaders implements StreamLeaders {
+    private static final String ACK = "$JS.ACK.";
+    private static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
+    private static final List<String> REQUESTS =
+            List.of(ACK, "$JS.API.CONSUMER.MSG.NEXT.", DIRECT_GET, "$JS.API.STREAM.MSG.GET.");
+
+    private record Name(String account, String stream) {}
+
+    /** The streams that were asked for since the metadata last changed. */
+    private record Cache(Object version, Map<Name, KnownStream> streams) {}
+
+    private final GroupHosts hosts;
+    private final MetaMachine machine;
+    private final ClusterTraffic traffic;
+    private final GroupLeaders groups;
+    private volatile Cache cache = new Cache(null, Map.of());
+
+    public ClusterLeaders(GroupHosts hosts, MetaMachine machine, PeerLinks links, ClusterTraffic traffic) {
+        this.hosts = hosts;
+        this.machine = machine;
+        this.traffic = traffic;
+        this.groups = new GroupLeaders(links, hosts.control().loop()::steady, this::reportLostPulls);
+    }
+
+    /** Call before any replicated group starts. */
+    public void register() {
+        hosts.groups().onLeading(groups::startedLeading);
+        traffic.resendTo(this);
+    }
+
+    @Override
+    public Object version() {
+        return machine.version();
+    }
+
+    @Override
+    public Target find(String account, String subject) {
+        if (!machine.state().supports(ClusterFeature.RESENDS)) {
+            return null;
+        }
+        if (subject.startsWith("$JS.")) {
+            return findForRequest(account, subject);
+        }
+        // Looking up a wildcard could visit all subjects of the account.
+        if (!Subjects.isValidLiteral(subject) || subject.startsWith("$SYS.") || subject.startsWith("$MQTT.")) {
+            return null;
+        }
+        String name = machine.overlapping(account, Subjects.toUtf8(subject), null);
+        KnownStream stream = name == null ? null : named(new Name(account, name));
+        // Without acks the stream only records, and the answer is up to other subscribers.
+        return stream == null || stream.assignment.config().noAck() ? null : stream;
+    }
+
+    private Target findForRequest(String account, String subject) {
+        for (String prefix : REQUESTS) {
+            if (subject.startsWith(prefix)) {
+                int end = subject.indexOf('.', prefix.length());
+                String asked = Subjects.toUtf8(subject.substring(prefix.length(), end < 0 ? subject.length() : end));
+                FormerNames names = hosts.accounts().formerNames(account);
+                KnownStream stream = named(new Name(account, names.resolve(asked)));
+                return stream != null && stream.takes(prefix, asked) ? stream : null;
+            }
+        }
+        return null;
+    }
+
+    private KnownStream named(Name name) {
+        Cache known = cache;
+        Object version = version();
+        if (known.version != version) {
+            known = new Cache(version, new ConcurrentHashMap<>());
+            cache = known;
+        }
+        KnownStream stream = known.streams.get(name);
+        if (stream == null || !stream.isCurrent()) {
+            StreamAssignment assignment = machine.state().stream(name.account, name.stream);
+            if (assignment == null) {
+                return null;
+            }
+            stream = new KnownStream(name, version, assignment);
+            known.streams.put(name, stream);
+        }
+        return stream;
+    }
+
+    /** A leader that hangs cannot tell the clients whose pulls it has. */
+    private void reportLostPulls(String group) {
+        Map<String, List<String>> byAccount = new HashMap<>();
+        for (StreamAssignment stream : machine.state().groupStreams(group).all()) {
+            List<String> names = byAccount.computeIfAbsent(stream.account(), _ -> new ArrayList<>());
+            Failover.names(stream.config()).forEach(name -> names.add(Subjects.fromUtf8(name)));
+        }
+        byAccount.forEach(traffic::pullsLost);
+    }
+
+    /** A stream as one version of the metadata and of the other regions shows it. */
+    private final class KnownStream implements Target {
+        private final Name name;
+        private final Object version;
+        private final StreamAssignment assignment;
+        private final Account account;
+        private final Key key;
+        private final long remoteChanges;
+        private final byte[] queue;
+
+        /** Whether a stream of another region has its name or subjects, so that interest must decide. */
+        private final boolean contested;
+
+        /** Null for a replicated stream. */
+        private final Leader solo;
+
+        KnownStream(Name name, Object version, StreamAssignment assignment) {
+            this.name = name;
+            this.version = version;
+            this.assignment = assignment;
+            this.account = hosts.accounts().get(name.account);
+            this.key = new Key(name.account, assignment.generation());
+            this.remoteChanges = account.remote().changes();
+            Standing standing = account.remote().standing(assignment.config());
+            this.contested =
+                    standing.successor() != null || !standing.conflicts().isEmpty();
+            this.queue = StreamSubscriptions.publishQueue(
+                            name.account, hosts.control().options().domain())
+                    .getBytes(StandardCharsets.ISO_8859_1);
+            String node = SoloNames.node(assignment.group());
+            this.solo = node == null ? null : new Leader(assignment.group(), node, 0);
+        }
+
+        boolean isCurrent() {
+            return version == version() && remoteChanges == account.remote().changes();
+        }
+
+        /** Whether only this stream's leader handles such a request under that name. */
+        boolean takes(String prefix, String asked) {
+            StreamConfig config = assignment.config();
+            if (!asked.equals(name.stream) && machine.state().stream(name.account, asked) != null) {
+                return false;
+            }
+            return !prefix.equals(DIRECT_GET)
+                    || (config.allowDirect()
+                            && ReplicaCount.readsAtLeader(account.access().limits(), config));
+        }
+
+        @Override
+        public Key key() {
+            return key;
+        }
+
+        @Override
+        public boolean isReplicated() {
+            return solo == null;
+        }
+
+        @Override
+        public Leader leader() {
+            KnownStream now = isCurrent() ? this : named(name);
+            if (now == null || now.contested || now.key.generation() != key.generation()) {
+                return null;
+            }
+            return now.solo == null ? groups.of(now.assignment.group()) : now.solo;
+        }
+
+        @Override
+        public boolean hasQueue(byte[] queueName) {
+            return Arrays.equals(queue, queueName);
+        }
+
+        @Override
+        public boolean isMember(String node) {
+            NodeEntry entry = machine.state().node(node);
+            return entry != null && entry.state() != NodeEntry.State.REMOVED;
+        }
+
+        @Override
+        public Admitted admit(RequestId id, Consumer<byte[]> answers) {
+            StreamLeaders.Receiver receiver = account.receivers().get(name.stream);
+            return receiver == null ? null : receiver.admit(id, answers);
+        }
+    }
+}

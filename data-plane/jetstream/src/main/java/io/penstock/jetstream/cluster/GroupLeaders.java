@@ -1,0 +1,89 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.broker.internal.StreamLeaders.Leader;
+import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells all nodes who leads each Raft group. A leader announces itself from its group's loop while it holds the lease.
+ * Announcements are taken on the link's thread, so that a node whose loops hang still finds the leaders for its clients.
+ */
+final class GroupLeaders {
+    private static final String CHANNEL = "leaders";
+    private static final long ANNOUNCE_NANOS = 250_000_000L;
+
+    /** A new leader looks this often whether it has its lease. */
+    private static final long LEASE_POLL_NANOS = 10_000_000L;
+
+    /** A leader that was silent for this long did not hand over. */
+    private static final long SILENT_NANOS = 1_000_000_000L;
+
+    private record Heard(Leader leader, long at) {}
+
+    private final PeerLinks links;
+    private final LongSupplier steady;
+    private final Consumer<String> replacedSilently;
+    private final Map<String, Heard> byGroup = new ConcurrentHashMap<>();
+
+    /** @param replacedSilently gets a group whose leader was replaced after it fell silent */
+    GroupLeaders(PeerLinks links, LongSupplier steady, Consumer<String> replacedSilently) {
+        this.links = links;
+        this.steady = steady;
+        this.replacedSilently = replacedSilently;
+        links.serve(CHANNEL, notice -> {
+            ByteReader in = new ByteReader(notice.payload());
+            heard(new Leader(in.text(), notice.peer(), in.varint()));
+        });
+    }
+
+    /** Announces this node until its term ends. On the group's loop. */
+    void startedLeading(GroupContext group) {
+        announce(group, new Leader(group.name(), links.self(), group.log().term()));
+    }
+
+    private void announce(GroupContext group, Leader self) {
+        if (!group.leading() || group.isStopped() || group.log().term() != self.term()) {
+            return;
+        }
+        boolean sure = group.sure();
+        if (sure) {
+            heard(self);
+            byte[] notice =
+                    new ByteWriter(64).text(self.group()).varint(self.term()).toBytes();
+            for (String peer : links.peers()) {
+                if (ClusterFeature.RESENDS.isSupportedBy(links.version(peer))) {
+                    links.send(peer, CHANNEL, notice);
+                }
+            }
+        }
+        var _ = group.loop().schedule(sure ? ANNOUNCE_NANOS : LEASE_POLL_NANOS, () -> announce(group, self));
+    }
+
+    private synchronized void heard(Leader leader) {
+        long now = steady.getAsLong();
+        Heard before = byGroup.get(leader.group());
+        // A recovered group may go on in a lower term.
+        if (before != null && leader.term() < before.leader.term() && now - before.at < StreamLeaders.MAX_WAIT_NANOS) {
+            return;
+        }
+        boolean same = before != null && before.leader.equals(leader);
+        if (before != null && !before.leader.node().equals(leader.node()) && now - before.at > SILENT_NANOS) {
+            replacedSilently.accept(leader.group());
+        }
+        byGroup.put(leader.group(), new Heard(same ? before.leader : leader, now));
+    }
+
+    /** The group's last leader, or null if none was heard within the time that requests wait. */
+    Leader of(String group) {
+        Heard heard = byGroup.get(group);
+        return heard == null || steady.getAsLong() - heard.at > StreamLeaders.MAX_WAIT_NANOS ? null : heard.leader;
+    }
+}

@@ -1,0 +1,256 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingMembers.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.internal.RequestId;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.jetstream.stream.StreamLeader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Publishes without ids from a node that lives, while leaders die, pause, hand over and lose their stream to another group. */
+class ResendSimulationTest {
+    private static final String HOME = "n1";
+
+    private TestingMembers cluster;
+    private List<TestingSender> senders;
+    private TestingSender sender;
+    private int published;
+
+    private void start(long seed, int nodes, String config) {
+        cluster = new TestingMembers(seed, nodes, nodes, "").withSoloStreams();
+        cluster.awaitGroups(3);
+        assertThat(Answers.error(cluster.create("S", 3, config.replace('\'', '"'))))
+                .isZero();
+        cluster.nodes.run(5 * SECOND);
+        senders = List.of(new TestingSender(cluster, HOME, 1), new TestingSender(cluster, HOME, 2));
+        sender = senders.getFirst();
+    }
+
+    private void run(int millis, boolean publishing) {
+        for (int i = 0; i < millis; i += 5) {
+            for (TestingSender each : senders) {
+                if (publishing && cluster.nodes.random().nextInt(8) == 0) {
+                    each.publish(Integer.toString(++published));
+                    each.publish(Integer.toString(++published));
+                }
+                each.step();
+            }
+            cluster.nodes.run(SECOND / 200);
+        }
+    }
+
+    private StreamLeader stream() {
+        return cluster.members.get(cluster.leader("S")).host.stream("S");
+    }
+
+    /** The stream's leader, after it has left the senders' node. */
+    private String remoteLeader() {
+        for (int tries = 0; cluster.leader("S").equals(HOME); tries++) {
+            assertThat(tries).isLessThan(10);
+            ask("STREAM.LEADER.STEPDOWN.S", "");
+            run(2000, published > 0);
+        }
+        return cluster.leader("S");
+    }
+
+    private void ask(String subject, String body) {
+        cluster.client.publish(
+                "$JS.API." + subject,
+                "_INBOX.x",
+                new byte[0],
+                body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void fault(int millis) {
+        String leader = remoteLeader();
+        run(100, true);
+        switch (cluster.nodes.random().nextInt(7)) {
+            case 0 -> {
+                cluster.crash(leader, true);
+                run(millis, true);
+                cluster.restart(leader);
+            }
+            case 1 -> {
+                cluster.isolate(leader);
+                run(millis, true);
+                cluster.heal();
+            }
+            case 2 -> pause(leader::equals, millis);
+            case 3 -> pause(node -> !node.equals(HOME), millis);
+            case 4 -> senders.forEach(TestingSender::reconnect);
+            case 5 -> ask("STREAM.LEADER.STEPDOWN.S", "");
+            default -> {
+                for (int replicas : new int[] {1, 3}) {
+                    ask("STREAM.UPDATE.S", "{'name':'S','subjects':['S.>'],'num_replicas':" + replicas + "}");
+                    for (int i = 0; i < 20; i++) {
+                        run(200, true);
+                        sender.reconnect();
+                    }
+                    assertThat(stream().group().replicated()).isEqualTo(replicas == 3);
+                }
+            }
+        }
+        run(3000, true);
+        run(3000, false);
+        cluster.runWithCheckpoints(1);
+    }
+
+    private void pause(Predicate<String> which, int millis) {
+        cluster.members.keySet().stream().filter(which).forEach(node -> cluster.nodes.up(node));
+        run(millis, true);
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("resend.seeds", 3));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shortFaultsFailNoPublish(long seed) {
+        start(seed, seed % 3 == 0 ? 5 : 3, "");
+        for (int i = 0; i < 6; i++) {
+            fault(500 + cluster.nodes.random().nextInt(2500));
+        }
+        assertAnswersAreTrue();
+        for (TestingSender each : senders) {
+            assertThat(each.sent.stream()
+                            .filter(one -> !one.answers.toString().contains("seq"))
+                            .count())
+                    .as("failed")
+                    .isZero();
+            assertThat(each.held).isZero();
+        }
+        assertThat(sender.repeats).isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void longFaultsStoreNothingTwiceOrAgainstItsAnswer(long seed) {
+        start(100 + seed, 3, "");
+        for (int i = 0; i < 4; i++) {
+            fault(3000 + cluster.nodes.random().nextInt(5000));
+        }
+        assertAnswersAreTrue();
+    }
+
+    private void assertAnswersAreTrue() {
+        var store = stream().machine().store();
+        Map<String, Long> stored = new HashMap<>();
+        for (long sequence = 1; sequence <= store.state().lastSequence(); sequence++) {
+            assertThat(stored.put(new String(store.load(sequence).payload(), StandardCharsets.UTF_8), sequence))
+                    .as("stored before")
+                    .isNull();
+        }
+        for (TestingSender each : senders) {
+            long last = 0;
+            for (TestingSender.Sent one : each.sent) {
+                Long sequence = stored.get(new String(one.message.payload(), StandardCharsets.UTF_8));
+                assertThat(one.answers).hasSizeLessThan(2).isSubsetOf(sequence == null ? "503" : ack(sequence));
+                if (sequence != null) {
+                    assertThat(sequence).isGreaterThan(last);
+                    last = sequence;
+                }
+            }
+        }
+        assertThat(stream().machine().features().recentPublishes().memoryBytes())
+                .isLessThan(10_000);
+    }
+
+    private static String ack(long sequence) {
+        return "{\"stream\":\"S\",\"seq\":" + sequence + "}";
+    }
+
+    /** The leader stores the publishes and dies before any answer arrives. */
+    private List<String> answersOfTheNextLeader(Runnable publishes, Runnable meanwhile) {
+        String leader = remoteLeader();
+        sender.deaf = true;
+        publishes.run();
+        run(300, false);
+        meanwhile.run();
+        cluster.crash(leader, true);
+        sender.deaf = false;
+        run(3000, false);
+        assertThat(sender.repeats).isPositive();
+        return sender.sent.stream().flatMap(one -> one.answers.stream()).toList();
+    }
+
+    @Test
+    void theNextLeaderGivesTheFirstOutcomeAlsoIfItWouldNowRefuse() {
+        start(1, 3, "");
+        String expected = "Nats-Expected-Last-Sequence";
+        List<String> answers = answersOfTheNextLeader(
+                () -> {
+                    sender.publish("a", expected, "0", "Nats-Msg-Id", "a");
+                    sender.publish("b", expected, "2");
+                    sender.publish("a", "Nats-Msg-Id", "a");
+                    sender.publish("c");
+                },
+                () -> cluster.limit(
+                        TestingNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.BLOCK_GROWTH, "x"))));
+        assertThat(answers).hasSize(4).startsWith(ack(1)).endsWith(ack(2));
+        assertThat(answers.get(1)).contains("wrong last sequence: 1");
+        assertThat(answers.get(2)).contains("\"seq\":1,\"duplicate\"");
+    }
+
+    @Test
+    void aResentIncrementCountsOnceAndShowsItsTotal() {
+        start(1, 3, "'allow_msg_counter':true");
+        List<String> answers = answersOfTheNextLeader(
+                () -> List.of("+2", "+3").forEach(step -> sender.publish("", "Nats-Incr", step)), () -> {});
+        assertThat(answers).map(answer -> answer.replaceAll(".*\"val\":", "")).containsExactly("\"2\"}", "\"5\"}");
+    }
+
+    @Test
+    void anAckThatTheDeadLeaderHadNotLoggedReachesTheNext() {
+        start(1, 3, "'retention':'workqueue'");
+        String leader = remoteLeader();
+        cluster.createConsumer("S", "c", "\"ack_policy\":\"explicit\"");
+        cluster.store("S.a");
+        String ack = cluster.request(cluster.router, SECOND, "$JS.API.CONSUMER.MSG.NEXT.S.c", "1")
+                .reply();
+        run(100, false);
+        cluster.nodes.isolate(leader);
+        sender.request(RequestId.Kind.ACK, ack, "+ACK");
+        run(200, false);
+        cluster.crash(leader, true);
+        run(3500, false);
+        assertThat(cluster.info("S").at("/state/messages").asInt()).isZero();
+        assertThat(sender.held).isZero();
+    }
+
+    @Test
+    void withoutAQuorumAPublishWaitsAndLaterOnesAreRefusedAtOnce() {
+        start(1, 3, "");
+        remoteLeader();
+        cluster.crash("n2", false);
+        cluster.crash("n3", false);
+        TestingSender.Sent first = sender.publish("a");
+        run(3500, false);
+        assertThat(first.answers).isEmpty();
+        run(520, false);
+        assertThat(first.answers).containsExactly("503");
+        assertThat(sender.publish("b").answers).containsExactly("503");
+        assertThat(sender.held).isZero();
+    }
+
+    @Test
+    void anotherAccountFindsNoStreamByItsSubjectOrName() {
+        start(1, 3, "");
+        StreamLeaders leaders = cluster.members.get(HOME).traffic.leaders;
+        for (String subject :
+                List.of("S.a", "$JS.ACK.S.c.1.1.1.1.0", "$JS.API.CONSUMER.MSG.NEXT.S.c", "$JS.API.STREAM.MSG.GET.S")) {
+            assertThat(leaders.find("A", subject)).isNotNull();
+            assertThat(leaders.find("B", subject)).isNull();
+        }
+    }
+}
