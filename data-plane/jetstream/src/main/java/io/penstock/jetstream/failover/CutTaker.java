@@ -62,6 +62,8 @@ final class CutTaker {
 
     private long confirmedAt;
 
+    private long confirmedAtSteady = Long.MIN_VALUE;
+
     /** By the steady clock; {@link Long#MIN_VALUE} for never. */
     private long heardAt = Long.MIN_VALUE;
 
@@ -236,6 +238,7 @@ final class CutTaker {
     private void confirm(Round round, long time, long pause) {
         fetch = null;
         confirmedAt = time;
+        confirmedAtSteady = loop.steady() - Math.abs(loop.now() - time);
         pauseNanos = pause;
         round.advance();
     }
@@ -268,6 +271,7 @@ final class CutTaker {
                 known && stall == null,
                 fetch == null ? 0 : fetch.lag(),
                 cutAt(),
+                confirmedAtSteady,
                 known ? loop.steady() - heard : -1,
                 stall);
     }

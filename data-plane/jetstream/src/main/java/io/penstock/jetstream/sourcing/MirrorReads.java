@@ -2,7 +2,6 @@ package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -58,11 +57,10 @@ public final class MirrorReads {
      */
     public static boolean mayLack(StreamLeader mirror, long ackedAt) {
         Progress link = mirror.feature(SourceLinks.class).peekMirror();
-        GroupLoop loop = mirror.group().loop();
         StreamSource origin = mirror.machine().config().mirror();
         return origin.external() == null
                 && new StreamLookup(mirror.group(), mirror.account()).exists(origin.name())
-                && loop.now() - link.completeAt() + TRANSIT_NANOS > loop.steady() - ackedAt;
+                && link.completeAtSteady() < ackedAt + TRANSIT_NANOS;
     }
 
     void update() {

@@ -91,6 +91,8 @@ final class SourceLink {
     /** When the copy was last known to be complete, nanoseconds since the epoch. */
     private long completeAt;
 
+    private long completeAtSteady = Long.MIN_VALUE;
+
     SourceLink(StreamLeader stream, Source source, ConsumerRequest requests, BufferBudget budget, WriteWindow window) {
         this.stream = stream;
         this.loop = stream.group().loop();
@@ -210,6 +212,7 @@ final class SourceLink {
     private void noteIfComplete() {
         if (session != null && lag() == 0) {
             completeAt = loop.now();
+            completeAtSteady = loop.steady();
             writer.nothingLeft();
         }
     }
@@ -290,7 +293,7 @@ final class SourceLink {
 
     /** As {@link #progress}, but it changes nothing and has only the origin's stall. */
     Progress peek() {
-        return new Progress(connected(), lag(), completeAt, -1, originStall);
+        return new Progress(connected(), lag(), completeAt, completeAtSteady, -1, originStall);
     }
 
     long lag() {
@@ -305,7 +308,7 @@ final class SourceLink {
             stall = noMemory == null ? null : new Stall(Stall.Reason.ACCOUNT_LIMIT, noMemory);
         }
         return new Progress(
-                connected(), lag(), completeAt, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
+                connected(), lag(), completeAt, completeAtSteady, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
     }
 
     private final class Connecting implements Handshake.Listener {
