@@ -8,7 +8,8 @@ package io.penstock.jetstream.sourcing;
  * @param silentNanos since the origin was last heard; -1 for never
  * @param stall null while it advances
  */
-public record Progress(boolean connected, long lag, long completeAt, long completeAtSteady, long silentNanos, Stall stall) {
+public record Progress(
+        boolean connected, long lag, long completeAt, long completeAtSteady, long silentNanos, Stall stall) {
 
     /** Whether the last request to the origin went unanswered. */
     boolean unreachable() {

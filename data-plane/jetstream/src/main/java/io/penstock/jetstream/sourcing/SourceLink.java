@@ -308,7 +308,12 @@ final class SourceLink {
             stall = noMemory == null ? null : new Stall(Stall.Reason.ACCOUNT_LIMIT, noMemory);
         }
         return new Progress(
-                connected(), lag(), completeAt, completeAtSteady, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
+                connected(),
+                lag(),
+                completeAt,
+                completeAtSteady,
+                heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt,
+                stall);
     }
 
     private final class Connecting implements Handshake.Listener {
