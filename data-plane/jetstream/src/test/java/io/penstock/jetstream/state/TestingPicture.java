@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class TestingPicture {
     /** Every other kind is compared, whatever it declares. */
     private static final Set<StateKind> OF_THE_PLACE =
-            EnumSet.of(StateKind.STANDBY, StateKind.IMPORT_PARTS, StateKind.MQTT_SESSIONS, StateKind.ARCHIVE);
+            EnumSet.of(StateKind.STANDBY, StateKind.RECENT_PUBLISHES, StateKind.IMPORT_PARTS, StateKind.MQTT_SESSIONS, StateKind.ARCHIVE);
 
     private TestingPicture() {}
 
