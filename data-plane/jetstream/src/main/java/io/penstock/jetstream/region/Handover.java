@@ -189,25 +189,50 @@ final class Handover {
     /** The origin must not decide for a standby whose promotion the catalog would refuse. */
     private void checkUpdate(StandbyStatus status) {
         deadline = pending.waitedNanos() + MAX_WAIT_NANOS;
-        RegionCalls.Request check = RegionCalls.Request.about(
-                "CHECK_UPDATE", mirror.name(), update.apply(status.promoted()).body());
-        calls.askWithError(
-                pending.account(),
-                region,
-                check,
-                left(),
-                answer -> pending.run(() -> {
-                    if (answer == null) {
-                        throw JsError.CLUSTER_NOT_AVAIL.raise();
-                    }
-                    if (answer.has("error")) {
-                        throw new JsException(
-                                JetStreamJson.readOwn(JetStreamJson.write(answer.get("error")), ApiError.class));
+        fit(
+                status.promoted(),
+                fitted -> check(fitted, refusal -> {
+                    if (refusal != null) {
+                        throw new JsException(refusal);
                     }
                     mayBeDecided = true;
                     obstacle = "the origin has not confirmed its decision";
                     awaitDecision();
                 }));
+    }
+
+    /** @param next gets the catalog's refusal of the promotion, or null */
+    private void check(StreamConfig ofCut, Consumer<ApiError> next) {
+        RegionCalls.Request check = RegionCalls.Request.about(
+                "CHECK_UPDATE", mirror.name(), update.apply(ofCut).body());
+        calls.askWithError(
+                pending.account(),
+                region,
+                check,
+                MAX_WAIT_NANOS,
+                answer -> pending.run(() -> {
+                    if (answer == null) {
+                        throw JsError.CLUSTER_NOT_AVAIL.raise();
+                    }
+                    next.accept(
+                            answer.has("error")
+                                    ? JetStreamJson.readOwn(JetStreamJson.write(answer.get("error")), ApiError.class)
+                                    : null);
+                }));
+    }
+
+    /** The origin still reserves its {@code max_bytes}. No room for a second reservation must not prevent a failover. */
+    private void fit(StreamConfig ofCut, Consumer<StreamConfig> next) {
+        if (ofCut == null || mode == Mode.PLANNED || ofCut.reservedBytes() <= mirror.reservedBytes()) {
+            next.accept(ofCut);
+            return;
+        }
+        check(ofCut, refusal -> {
+            boolean noRoom = refusal != null
+                    && (refusal.errCode() == JsError.STORAGE_RESOURCES_EXCEEDED.code()
+                            || refusal.errCode() == JsError.MEMORY_RESOURCES_EXCEEDED.code());
+            next.accept(noRoom ? ofCut.toBuilder().maxBytes(-1).build() : ofCut);
+        });
     }
 
     private void awaitDecision() {
@@ -313,9 +338,8 @@ final class Handover {
                             complete
                                     ? SkippedSequences.NONE
                                     : SkippedSequences.after(copied, Math.max(originEnd, heard), unheard),
-                            complete && !info.path("failover").has("error")
-                                    ? null
-                                    : info.at("/failover/copied_at").textValue());
+                            // Only a whole cut is a state that the origin had.
+                            cuts && status.gap() == 0 && status.cutAt() > 0 ? GoTime.format(status.cutAt()) : null);
                 }));
     }
 
@@ -323,8 +347,10 @@ final class Handover {
         StreamConfig known =
                 pending.account().context().remote().current(mirror.mirror().name());
         List<SkippedSequences> earlier = known == null ? List.of() : SkippedSequences.all(known);
-        pending.answerHere(
-                PromoteRequest.amended(update.apply(ofCut), config -> skipped.setIn(config, earlier, stateAt)));
+        fit(
+                ofCut,
+                fitted -> pending.answerHere(PromoteRequest.amended(
+                        update.apply(fitted), config -> skipped.setIn(config, earlier, stateAt))));
     }
 
     /** Without the time of the last copy, the silence counts from the last message, or from the mirror's creation. */
