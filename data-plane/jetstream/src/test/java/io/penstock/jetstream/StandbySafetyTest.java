@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.failover.CutFeeds;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.CutRecord;
@@ -257,6 +258,34 @@ class StandbySafetyTest extends TestingFailover {
         regions.run(12 * SECOND);
         assertThat(consumers("M")).containsExactly("c");
         assertThat(east.info("M").get("failover").has("failed")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeStateWaitsForMemoryInEitherRegion(boolean atOrigin) {
+        west.stream("S", "'subjects':['s.>']");
+        for (int i = 0; i < 100; i++) {
+            west.json("s.a", "x", "Nats-Msg-Id", "x".repeat(1_000) + i);
+        }
+        regions.gateways.deaf.add("S");
+        east.stream("M", mirrorOf("S"));
+        AccountContext account = (atOrigin ? westRegion : eastRegion)
+                .hosts
+                .all()
+                .getFirst()
+                .account("A")
+                .context();
+        var memory = account.shared().memory();
+        long taken = 0;
+        for (; account.memoryRefusal(50_000) == null; taken += 10_000) {
+            memory.charge(10_000);
+        }
+        regions.gateways.deaf.clear();
+        regions.run(6 * SECOND);
+        assertThat(payloads(eastRegion, "M")).isEmpty();
+        memory.charge(-taken);
+        settle();
+        assertThat(east.info("M").at("/failover/last_seq").asLong()).isEqualTo(100);
     }
 
     @Test

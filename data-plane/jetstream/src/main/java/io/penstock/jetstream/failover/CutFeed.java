@@ -8,6 +8,8 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.cut.RemovalLog;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
 import java.util.List;
@@ -148,6 +150,8 @@ final class CutFeed {
             }
         } catch (StorageException e) {
             refuse("can not be read");
+        } catch (JsException e) {
+            refuse("has no memory for a cut: " + e.error().description());
         }
     }
 
@@ -156,12 +160,20 @@ final class CutFeed {
         if (base != null && !request.allConsumers() && removals.isEmpty() && base.isCurrent(machine, untracked)) {
             return new CutAnswer.Unchanged(heldNanos, !request.urgent() && heldNanos < MAX_HELD_NANOS);
         }
+        long stateBytes = Cut.estimateBytes(machine, request.lastId(), base == null || request.allConsumers());
+        ApiError noMemory = stateBytes > CutPage.MIN_BYTES ? stream.account().memoryRefusal(stateBytes) : null;
+        if (noMemory != null) {
+            throw new JsException(noMemory);
+        }
         StreamStore store = machine.store();
         Provenance origin = Provenance.of(stream, base == null ? request.last() : 0);
         Cut cut = new Cut(newId(stream), machine, untracked);
         byte[] removed = removals.cutAt(cut.head().last());
         CutReader reader = new CutReader(
-                stream, request.last(), cut.since(base, machine, removed, request.lastId(), request.allConsumers()));
+                stream,
+                request.last(),
+                stateBytes,
+                cut.since(base, machine, removed, request.lastId(), request.allConsumers()));
         offered = new Offered(cut, removed.length, reader);
         return new CutAnswer.Offer(
                 heldNanos,

@@ -46,14 +46,20 @@ final class CutFetch {
     }
 
     void start() {
-        long growth =
-                offer.stateBytes() - (machine.memoryBytes() - machine.store().memoryBytes());
+        long growth = Math.max(
+                0, offer.stateBytes() - (machine.memoryBytes() - machine.store().memoryBytes()));
         ApiError refusal = growth > 0 ? stream.account().stateRefusal(machine, growth) : null;
         if (refusal == null) {
+            charge(growth);
             ask(this::take);
         } else {
             round.end(new Stall(Stall.Reason.ACCOUNT_LIMIT, refusal));
         }
+    }
+
+    private void charge(long bytes) {
+        stream.account().shared().memory().charge(bytes);
+        round.atEnd(() -> stream.account().shared().memory().charge(-bytes));
     }
 
     private void ask(Consumer<CutPage> next) {
@@ -75,9 +81,6 @@ final class CutFetch {
     }
 
     private void take(CutPage page) {
-        if (page.stateLength() > 0) {
-            gather(page);
-        }
         CutPage[] next = {null};
         Countdown both = new Countdown(() -> {
             if (next[0] == null) {
@@ -86,6 +89,12 @@ final class CutFetch {
                 take(next[0]);
             }
         });
+        if (page.count() > 0) {
+            stage(page, both.part());
+        }
+        if (page.stateLength() > 0) {
+            gather(page);
+        }
         if (state == null || received < state.length) {
             Runnable arrived = both.part();
             ask(following -> {
@@ -93,20 +102,14 @@ final class CutFetch {
                 arrived.run();
             });
         }
-        if (page.count() > 0) {
-            stage(page, both.part());
-        }
         both.start();
     }
 
     private void gather(CutPage page) {
         if (state == null) {
             state = new byte[page.stateLength()];
-            stream.account().shared().memory().charge(state.length);
-            round.atEnd(() -> {
-                stream.account().shared().memory().charge(-state.length);
-                state = null;
-            });
+            charge(state.length);
+            round.atEnd(() -> state = null);
         }
         System.arraycopy(page.state(), 0, state, received, page.state().length);
         received += page.state().length;

@@ -40,14 +40,18 @@ final class CutReader {
     private boolean reading;
     private boolean closed;
 
-    /** Freezes the messages behind a sequence. */
-    CutReader(StreamLeader stream, long after, Supplier<byte[]> encoder) {
+    /** Freezes the messages behind a sequence, and charges the estimated size of the state to the account. */
+    CutReader(StreamLeader stream, long after, long stateBytes, Supplier<byte[]> encoder) {
         StreamStore store = stream.machine().store();
         long first = store.nextSequence(SubjectFilter.ALL, after + 1);
         this.stream = stream;
         this.encoder = encoder;
         this.messages = first == 0 ? null : store.freeze(first, store.state().lastSequence());
         this.archived = first != 0 && first <= stream.machine().archive().lastSequence();
+        charge(stateBytes
+                + (messages == null
+                        ? 0
+                        : Math.min(MAX_BUFFER_BYTES, messages.state().bytes())));
     }
 
     long messages() {
@@ -75,8 +79,8 @@ final class CutReader {
             closed |= !result[0].isOk() || (state != null && stateSent == state.length);
             if (closed) {
                 release();
-            } else {
-                charge(state == null ? MAX_BUFFER_BYTES : state.length);
+            } else if (state != null) {
+                charge(state.length);
             }
             reply.accept(result[0]);
         };

@@ -12,6 +12,7 @@ import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -121,7 +122,8 @@ public final class FailoverService {
         int kind = in.u8();
         boolean sameLeader = in.int64() == stream.countedSince();
         FailoverMirror mirror = stream.feature(FailoverMirror.class);
-        CutFeeds feeds = stream.feature(CutFeeds.class);
+        // A standby has staged messages, and may be a successor whose promotion is not applied yet.
+        CutFeeds feeds = StreamRole.of(stream.machine().config()).isStandby() ? null : stream.feature(CutFeeds.class);
         if (!stream.group().supports(ClusterFeature.FAILOVER)) {
             reply.accept(LetterReply.refused(notUpgraded().error().description()));
         } else if (kind == COPY_NOW && mirror != null) {
@@ -140,7 +142,7 @@ public final class FailoverService {
         } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
             // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
             reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));
-        } else if (kind == GIVES_CUTS && stream.group().supports(ClusterFeature.CUTS)) {
+        } else if (kind == GIVES_CUTS && feeds != null && stream.group().supports(ClusterFeature.CUTS)) {
             reply.accept(LetterReply.ok(stateOf(stream, true, Long.MAX_VALUE).encode()));
         } else if (kind == CUT && feeds != null) {
             feeds.ask(CutRequest.read(in), reply);

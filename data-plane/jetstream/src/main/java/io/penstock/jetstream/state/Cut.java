@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteWriter;
@@ -74,6 +75,14 @@ public final class Cut {
         return standby.features().standby().cut().id() == 0
                 ? 0
                 : standby.intake().dedupe().lastSequence();
+    }
+
+    /** Estimates the parts of a cut that can be large: the ids behind a sequence, and the rest if it is sent whole. */
+    public static long estimateBytes(StreamMachine stream, long lastId, boolean whole) {
+        DedupeWindow ids = stream.intake().dedupe();
+        long newer = Math.clamp(ids.lastSequence() - lastId, 0, ids.held());
+        return ids.encodedBytes() * newer / Math.max(1, ids.held())
+                + (whole ? stream.encodedBytes() - ids.encodedBytes() : 0);
     }
 
     public CutHead head() {
