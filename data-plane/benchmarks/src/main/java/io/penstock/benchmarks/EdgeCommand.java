@@ -5,7 +5,9 @@ import static io.penstock.testkit.ServerProcess.freePort;
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.process.ServerProcess;
+import io.penstock.benchmarks.standby.StandbyRun;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,13 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Leaf links and gateways: throughput between two servers of one make, and the memory of idle leaf links. */
 @Command(
         name = "edge",
         mixinStandardHelpOptions = true,
         description = "Cases: throughput (nats bench over a leaf link), gateway (the same between two regions),"
-                + " idle (memory of 1,000 leaf links).")
+                + " idle (memory of 1,000 leaf links), standby (a failover mirror of 2 GiB, 70 ms away).")
 final class EdgeCommand implements Callable<Integer> {
     /** @param upwards whether the edge publishes */
     private record Scenario(String name, boolean upwards, int size, int messages) {}
@@ -51,9 +54,14 @@ final class EdgeCommand implements Callable<Integer> {
     @Mixin
     private Selection selection;
 
+    @Option(
+            names = "--previous",
+            description = "The last release's nats-server. With it, standby tries an upgrade instead.")
+    private Path previous;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> cases = selection.of(List.of("throughput", "gateway", "idle"), name -> name);
+        List<String> cases = selection.of(List.of("throughput", "gateway", "idle", "standby"), name -> name);
         if (cases.contains("throughput")) {
             throughput(leafLink(), leafLink(), LEAF);
         }
@@ -67,7 +75,23 @@ final class EdgeCommand implements Callable<Integer> {
                 idle(side, links, 1);
             }
         }
+        if (cases.contains("standby")) {
+            standby();
+        }
         return 0;
+    }
+
+    private void standby() throws IOException, InterruptedException {
+        Path ours = servers.executable(Side.OURS);
+        for (int round = 0; round < (previous == null ? 1 : 2); round++) {
+            try (StandbyRun run = new StandbyRun(selection.seconds(60), selection.scaled(2_000))) {
+                if (previous == null) {
+                    run.measure(ours, selection.scaled(2_048), selection.scaled(500));
+                } else {
+                    run.upgrade(previous, ours, round == 0);
+                }
+            }
+        }
     }
 
     private static String listener(int port) {

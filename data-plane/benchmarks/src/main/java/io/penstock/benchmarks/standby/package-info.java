@@ -1,0 +1,2 @@
+/** Measures a failover mirror between two regions. */
+package io.penstock.benchmarks.standby;
