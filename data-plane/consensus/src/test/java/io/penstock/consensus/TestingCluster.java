@@ -28,6 +28,9 @@ import java.util.function.BooleanSupplier;
 public final class TestingCluster {
     private static final long MILLI = 1_000_000L;
 
+    /** A leader keeps its role for so long without a majority, as on the real engine. */
+    private static final long STEP_DOWN_NANOS = 4_200 * MILLI;
+
     /** Ends the task of a node that has just died. */
     static final class NodeCrashed extends Error {
         private static final long serialVersionUID = 1L;
@@ -55,6 +58,7 @@ public final class TestingCluster {
         final Map<String, TestingReplica> replicas = new TreeMap<>();
         boolean up = true;
         int life;
+        long pausedUntil;
         long wallClockWrong;
         int version = VersionRange.SUPPORTED.highest();
         Loop loop;
@@ -243,6 +247,17 @@ public final class TestingCluster {
         events.add(new Event(now + Math.max(0, delayNanos), order++, task));
     }
 
+    /** As {@link #at}, for work of a node, which waits while the node is paused. */
+    void at(Node node, long delayNanos, Runnable task) {
+        at(delayNanos, () -> {
+            if (node != null && node.pausedUntil > now) {
+                at(node, node.pausedUntil - now, task);
+            } else {
+                task.run();
+            }
+        });
+    }
+
     // --- faults ---------------------------------------------------------------------------------------------------
 
     /** Share of messages that vanish; default 0.01. */
@@ -253,6 +268,11 @@ public final class TestingCluster {
     /** Asked at every moment something gets to a disk. */
     public void onPersist(PersistListener listener) {
         persistListener = listener;
+    }
+
+    /** The node stands still for a time, as under SIGSTOP. Its links stay up, and what is sent to it waits. */
+    public void pause(String name, long nanos) {
+        node(name).pausedUntil = Math.max(node(name).pausedUntil, now + nanos);
     }
 
     /** The node dies now: everything in memory is lost, and of what was not forced as much as the dice say. */
@@ -276,6 +296,7 @@ public final class TestingCluster {
             throw new IllegalStateException("node " + name + " is up");
         }
         node.up = true;
+        node.pausedUntil = 0;
         node.loop = new Loop(node);
         node.links = new TestingLinks(this, node);
         notifyLinks();
@@ -377,6 +398,11 @@ public final class TestingCluster {
         return up && (cutPairs.isEmpty() || !cutPairs.contains(pair(a, b)));
     }
 
+    /** Whether two nodes can exchange messages at this moment. */
+    boolean talk(String a, String b) {
+        return reachable(a, b) && node(a).pausedUntil <= now && node(b).pausedUntil <= now;
+    }
+
     private static String pair(String a, String b) {
         return a.compareTo(b) < 0 ? a + " " + b : b + " " + a;
     }
@@ -388,7 +414,7 @@ public final class TestingCluster {
         }
         int life = node(to).life;
         long delay = random.nextInt(20) == 0 ? random.nextInt(30_000_000) : 50_000 + random.nextInt(1_000_000);
-        at(delay, () -> {
+        at(node(to), delay, () -> {
             if (reachable(from, to) && node(to).life == life) {
                 delivery.run();
             }
@@ -398,7 +424,7 @@ public final class TestingCluster {
     /** As {@link #send}, but it arrives unless the way is cut or a node dies. */
     void sendSurely(String from, String to, Runnable delivery, Runnable lost) {
         int toLife = knows(to) ? node(to).life : 0;
-        at(50_000 + random.nextInt(1_000_000), () -> {
+        at(nodes.get(to), 50_000 + random.nextInt(1_000_000), () -> {
             if (reachable(from, to) && node(to).life == toLife) {
                 delivery.run();
             } else {
@@ -423,12 +449,19 @@ public final class TestingCluster {
 
     /** Keeps a group led while it is open anywhere; called once for each replica's start. */
     void watch(TestingReplica replica) {
+        watch(replica, 0);
+    }
+
+    /** @param aloneNanos for how long it has led without a majority, its own pauses left out */
+    private void watch(TestingReplica replica, long aloneNanos) {
         int life = replica.node.life;
-        at(200 * MILLI + random.nextInt(800) * MILLI, () -> {
+        long delay = 200 * MILLI + random.nextInt(800) * MILLI;
+        at(replica.node, delay, () -> {
             if (replica.node.life != life || replica.closed()) {
                 return;
             }
-            if (replica.leads() && !replica.hasQuorum() && random.nextBoolean()) {
+            long alone = replica.leads() && !replica.hasQuorum() ? aloneNanos + delay : 0;
+            if (alone > STEP_DOWN_NANOS) {
                 replica.stepDown(replica.term(), "");
             }
             String leader = leader(replica.name());
@@ -437,7 +470,7 @@ public final class TestingCluster {
             if (!led && eligible(replica.name()).contains(replica)) {
                 elect(replica);
             }
-            watch(replica);
+            watch(replica, alone);
         });
     }
 
@@ -445,7 +478,7 @@ public final class TestingCluster {
         List<TestingReplica> eligible = new ArrayList<>();
         for (Node node : nodes.values()) {
             TestingReplica replica = node.replicas.get(group);
-            if (node.up && replica != null && replica.mayWin()) {
+            if (node.up && node.pausedUntil <= now && replica != null && replica.mayWin()) {
                 eligible.add(replica);
             }
         }
@@ -486,7 +519,7 @@ public final class TestingCluster {
             tasks.add(task);
             if (!turning) {
                 turning = true;
-                at(random.nextInt(50_000), this::turn);
+                at(node, random.nextInt(50_000), this::turn);
             }
         }
 
@@ -502,7 +535,7 @@ public final class TestingCluster {
                 running = false;
                 if (!dead && !tasks.isEmpty() && !turning) {
                     turning = true;
-                    at(random.nextInt(50_000), this::turn);
+                    at(node, random.nextInt(50_000), this::turn);
                 }
             }
         }

@@ -61,6 +61,23 @@ class TestingClusterTest {
     }
 
     @Test
+    void aLeaderWaitsForPausedFollowersWithoutItsLease() {
+        begin(1);
+        String leader = awaitLeader();
+        long term = groups.get(leader).term();
+        ALL.stream().filter(node -> !node.equals(leader)).forEach(node -> cluster.pause(node, 3 * SECOND));
+        propose(leader, 7);
+
+        cluster.run(2 * SECOND);
+        assertThat(groups.get(leader).holdsLease()).isFalse();
+        assertThat(machines.get(leader).numbers()).isEmpty();
+
+        cluster.run(2 * SECOND);
+        assertThat(machines.get(leader).numbers()).containsExactly(7L);
+        assertThat(groups.get(leader).term()).isEqualTo(term);
+    }
+
+    @Test
     void wipedReplicaComesBackAsLearnerAndIsPromoted() {
         begin(2);
         String leader = awaitLeader();
@@ -115,6 +132,7 @@ class TestingClusterTest {
             fault(random);
         }
         cluster.onPersist((node, what) -> false);
+        cluster.run(2 * SECOND);
         cluster.heal();
         ALL.stream().filter(node -> !cluster.up(node)).forEach(this::revive);
         String leader = awaitLeader();
@@ -140,6 +158,7 @@ class TestingClusterTest {
                     cluster.loop(node).execute(() -> machine.checkpoint(group));
                 }
             }
+            case 10 -> cluster.pause(node, random.nextLong(2 * SECOND));
             default -> {}
         }
     }

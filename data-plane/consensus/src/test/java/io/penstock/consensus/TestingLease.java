@@ -75,6 +75,6 @@ final class TestingLease {
     }
 
     private static boolean free(TestingCluster cluster, TestingReplica candidate, TestingReplica leader) {
-        return leader == candidate || !leader.leads() || cluster.reachable(candidate.node.name, leader.node.name);
+        return leader == candidate || !leader.leads() || cluster.talk(candidate.node.name, leader.node.name);
     }
 }

@@ -65,7 +65,7 @@ final class TestingLinks implements PeerLinks {
 
     private void later(Runnable task) {
         int life = node.life;
-        cluster.at(cluster.random().nextInt(1_000_000), () -> {
+        cluster.at(node, cluster.random().nextInt(1_000_000), () -> {
             if (node.life == life) {
                 task.run();
             }
@@ -140,6 +140,7 @@ final class TestingLinks implements PeerLinks {
             return answer;
         }
         cluster.at(
+                node,
                 patience.toNanos(),
                 () -> answer.completeExceptionally(
                         new LinkException(LinkException.Reason.TIMEOUT, "no answer of " + peer)));

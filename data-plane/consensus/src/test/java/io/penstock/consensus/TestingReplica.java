@@ -340,7 +340,7 @@ final class TestingReplica implements RaftGroup {
         List<String> there = new ArrayList<>();
         for (String name : members().all()) {
             if (name.equals(node.name)
-                    || (cluster.reachable(node.name, name)
+                    || (cluster.talk(node.name, name)
                             && cluster.node(name).replicas.containsKey(group))) {
                 there.add(name);
             }
@@ -354,7 +354,7 @@ final class TestingReplica implements RaftGroup {
         }
         List<String> granting = new ArrayList<>();
         for (String name : members().all()) {
-            if (name.equals(node.name) || cluster.reachable(node.name, name)) {
+            if (name.equals(node.name) || cluster.talk(node.name, name)) {
                 TestingReplica voter = cluster.node(name).replicas.get(group);
                 if (voter != null
                         && voter.started
@@ -377,7 +377,7 @@ final class TestingReplica implements RaftGroup {
     /** What granted the vote has it on disk; the winner leads from now on. */
     void electedBy(long term) {
         for (String name : members().all()) {
-            if (!name.equals(node.name) && cluster.reachable(node.name, name)) {
+            if (!name.equals(node.name) && cluster.talk(node.name, name)) {
                 TestingReplica voter = cluster.node(name).replicas.get(group);
                 if (voter != null && voter.started && !voter.stored.waiting) {
                     voter.stepDown(term, "");
@@ -462,7 +462,7 @@ final class TestingReplica implements RaftGroup {
     }
 
     void later(long delay, Runnable task) {
-        cluster.at(delay, () -> {
+        cluster.at(node, delay, () -> {
             if (node.life == life && !closed) {
                 task.run();
             }

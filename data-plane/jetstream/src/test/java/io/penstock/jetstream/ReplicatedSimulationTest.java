@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random operations against three nodes in virtual time, while nodes die at any moment something gets to their disk, are
- * cut off, fall behind the log and lead in turn. What was promised to clients must hold, and the replicas must be equal.
+ * cut off or paused, fall behind the log and lead in turn. What was promised to clients must hold, and the replicas must
+ * be equal.
  */
 @Tag("generated")
 class ReplicatedSimulationTest {
@@ -115,7 +116,7 @@ class ReplicatedSimulationTest {
             if (faults.archives() && random.nextInt(4) == 0) {
                 get(models.get("S0"));
             }
-            switch (random.nextInt(36)) {
+            switch (random.nextInt(37)) {
                 case 0, 1, 2, 3, 4, 5, 6 -> publish(model);
                 case 7, 8, 9, 10 -> pull(model);
                 case 11, 12, 13, 14 -> ack(model);
@@ -131,6 +132,7 @@ class ReplicatedSimulationTest {
                 case 30 -> faults.compare();
                 case 31, 32, 33 -> batch(model);
                 case 34 -> faults.late();
+                case 36 -> faults.pause();
                 case 35 -> nodes.cluster.disturb(TestingNodes.OTHER);
                 default -> {
                     if (!model.retention.equals("workqueue") && model.open.size() < 3) {

@@ -156,6 +156,16 @@ final class TestingFaults {
         }
     }
 
+    /** Any of the nodes, perhaps all, stand still for up to three seconds while the run goes on. */
+    void pause() {
+        long nanos = random.nextLong(3 * SECOND);
+        for (String name : nodes.nodes.keySet()) {
+            if (random.nextBoolean()) {
+                nodes.cluster.pause(name, nanos);
+            }
+        }
+    }
+
     /** One node hears late of where streams are, the others at once. */
     void late() {
         nodes.lateness.clear();
