@@ -131,7 +131,13 @@ suite_faults() {
 }
 
 # Short runs, drawn from the seed. The long ones are ./penstock chaos cluster and ./penstock chaos operator.
-suite_chaos() { with_networks chaos "$ROOT/penstock" chaos cluster --runs 2 --seconds 10 --seed "$TEST_SEED"; }
+suite_chaos() { with_networks chaos chaos_runs; }
+
+# Two runs of any kind, then pauses, a hung disk and a bad link under the check of linearizable reads.
+chaos_runs() {
+  "$ROOT/penstock" chaos cluster --runs 2 --seconds 10 --seed "$TEST_SEED" &&
+    "$ROOT/penstock" chaos cluster --workload W4 --fault F15,F16,F17 --runs 3 --seconds 10 --seed "$TEST_SEED"
+}
 
 suite_operator() { short_lived_nodes; "$ROOT/penstock" chaos operator --runs 2 --seed "$TEST_SEED"; }
 

@@ -1,6 +1,7 @@
 package io.penstock.chaos.fault;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -29,14 +30,20 @@ public enum Fault {
     /** Wall clocks set wrong by up to an hour, on one node or on all. */
     F13,
     /** A node removed and brought back empty, leaders asked to step down, a stream scaled down, moved and scaled up. */
-    F14;
+    F14,
+    /** SIGSTOP for 1 to 3 s of the leader, both followers and all nodes, in turn. */
+    F15,
+    /** The leader's file system frozen for 10 to 30 s. */
+    F16,
+    /** For 5 to 10 s the leader hears no other node, or sends at 256 kbit/s, in turn. */
+    F17;
 
     /** A leader logs this for a follower that stands still or is slow to start. */
     public static final String SILENT_FOLLOWER = "is reachable but does not answer appends";
 
     /** Whether it takes one node away and leaves the other two alone: then the gap between acknowledgements has an aim. */
     public boolean losesOneNode() {
-        return this == F1 || this == F3 || this == F4 || this == F10;
+        return this == F1 || this == F3 || this == F4 || this == F10 || this == F16;
     }
 
     /** Texts of the error lines that a node may log under this fault. Any other error fails the run. */
@@ -66,9 +73,12 @@ public enum Fault {
             case F9 -> new PowerLoss(true);
             case F10 -> new Damage();
             case F11 -> new FullDisk();
-            case F12 -> new StalledDisk();
+            case F12 -> new StalledDisk(scene::leaderOrAny, Duration.ofMillis(200), Duration.ofSeconds(3));
             case F13 -> new WrongClock();
             case F14 -> new Membership();
+            case F15 -> new ShortPauses();
+            case F16 -> new StalledDisk(scene::leaderIfKnown, Duration.ofSeconds(10), Duration.ofSeconds(30));
+            case F17 -> new BadLink();
         };
         return action.strike(scene);
     }

@@ -35,13 +35,19 @@ public record Scene(
 
     /** The leader half of the time, when it is known. */
     ChaosNode leaderOrAny() {
-        if (random.nextBoolean()) {
-            String name = leader.get();
-            if (!name.isEmpty()) {
-                return cluster.node(name);
-            }
-        }
-        return anyNode();
+        return random.nextBoolean() ? leaderIfKnown() : anyNode();
+    }
+
+    /** The leader, or any node while it is unknown. */
+    ChaosNode leaderIfKnown() {
+        String name = leader.get();
+        return name.isEmpty() ? anyNode() : cluster.node(name);
+    }
+
+    List<ChaosNode> allBut(ChaosNode one) {
+        return cluster.nodes().stream()
+                .filter(node -> node.number() != one.number())
+                .toList();
     }
 
     boolean over() {

@@ -1,18 +1,20 @@
 package io.penstock.chaos.fault;
 
+import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Commands;
 import java.time.Duration;
+import java.util.function.Supplier;
 
-/** F12; only a frozen file system can be thawed, which proves each strike. */
-final class StalledDisk implements Fault.Action {
+/** F12 and F16; only a frozen file system can be thawed, which proves each strike. */
+record StalledDisk(Supplier<ChaosNode> victim, Duration least, Duration most) implements Fault.Action {
     @Override
     public int strike(Scene scene) {
         int struck = 0;
         while (!scene.over()) {
-            String mount = scene.leaderOrAny().store().getParent().toString();
+            String mount = victim.get().store().getParent().toString();
             Commands.run("fsfreeze", "--freeze", mount);
             try {
-                scene.hold(Duration.ofMillis(200), Duration.ofSeconds(3));
+                scene.hold(least, most);
             } finally {
                 Commands.run("fsfreeze", "--unfreeze", mount);
             }

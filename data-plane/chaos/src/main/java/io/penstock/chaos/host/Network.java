@@ -1,5 +1,7 @@
 package io.penstock.chaos.host;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,12 +11,15 @@ import java.util.regex.Pattern;
  */
 public final class Network implements AutoCloseable {
     private static final Pattern PACKETS = Pattern.compile("counter packets (\\d+)");
+    private static final Pattern OVER_LIMIT = Pattern.compile("overlimits (\\d+)");
 
     private final NetworkNumber number = NetworkNumber.take();
     private final String prefix;
     private final int subnet;
     private final int nodes;
+    private final Set<Integer> throttled = new HashSet<>();
     private long dropped;
+    private long delayed;
 
     /** @param nodes how many, at most 9 */
     public Network(int nodes) {
@@ -94,8 +99,24 @@ public final class Network implements AutoCloseable {
                 "add rule inet chaos in ip saddr " + address(from) + " counter drop");
     }
 
-    /** Lifts every cut; what was dropped is counted. */
+    /** Lets a node send 256 kbit/s, through a queue of one second. */
+    public void throttle(int node) {
+        trafficControl(node, "qdisc add dev eth0 root tbf rate 256kbit burst 4k latency 1s");
+        throttled.add(node);
+    }
+
+    private String trafficControl(int node, String arguments) {
+        return Commands.run(("tc -n " + namespace(node) + " " + arguments).split(" "));
+    }
+
+    /** Lifts every cut and throttle; what was dropped or delayed is counted. */
     public void heal() {
+        for (int node : throttled) {
+            Matcher packets = OVER_LIMIT.matcher(trafficControl(node, "-s qdisc show dev eth0"));
+            delayed += packets.find() ? Long.parseLong(packets.group(1)) : 0;
+            trafficControl(node, "qdisc del dev eth0 root");
+        }
+        throttled.clear();
         for (int node = 1; node <= nodes; node++) {
             Commands.run("ip", "link", "set", link(node), "up");
             String rules = Commands.run("ip", "netns", "exec", namespace(node), "nft", "list ruleset");
@@ -110,6 +131,11 @@ public final class Network implements AutoCloseable {
     /** Packets the dropped directions have lost so far. */
     public long dropped() {
         return dropped;
+    }
+
+    /** How often the lifted throttles held a packet back. */
+    public long delayed() {
+        return delayed;
     }
 
     private void remove() {
