@@ -17,7 +17,7 @@ Usage: penstock COMMAND [ARGS]
   node kill|isolate|start NAME [--home DIR]  lose a broker node and bring it back
   region kill|isolate|start NAME [--home DIR]
                                              the same for all nodes of a region
-  drill [--home DIR]                         kill a zone and then the quorum under load, and count what was lost
+  drill [--home DIR]                         kill and pause nodes under load, and count errors and lost messages
   clock [--home DIR] [--advance 35d|--to TIME]
                                              show or move billing's clock, to see an invoice without waiting a month
   admin ARGS [--home DIR]                    penstock-admin, the operator's command: backup, keys, trust, realm (-h lists them)

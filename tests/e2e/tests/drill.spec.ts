@@ -58,6 +58,7 @@ test('a drill cleans up after a killed one, and loses nothing', async () => {
   expect(output).toContain('The last drill did not finish');
   expect(output).not.toContain('Signing up');
   expect(output).toMatch(/^Acknowledged +([1-9][\d,]*) of \1\n +without quorum +0 of [1-9].*\nLost +0$/m);
+  expect(output).toMatch(/^Zone paused +[\d,]+ failed publishes; longest wait [1-9]/m);
   expect(unreadyNodes()).toEqual([]);
   expect(await streams()).not.toContain('DRILL');
 });

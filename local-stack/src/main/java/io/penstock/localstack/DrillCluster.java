@@ -17,11 +17,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The default region's nodes. The processes to kill are first written to a file, so that the run after a killed drill can
- * tell them from nodes that the user has stopped.
+ * The default region's nodes. The processes to kill or pause are first written to a file, so that the run after a killed
+ * drill can tell them from nodes that the user has stopped.
  */
 final class DrillCluster implements Cluster {
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
@@ -34,7 +35,7 @@ final class DrillCluster implements Cluster {
         killedFile = stack.home().data("drill").resolve("killed.json");
     }
 
-    /** Starts the nodes that an earlier drill left dead, and refuses a stack that is not whole. */
+    /** Starts the nodes that an earlier drill left dead or paused, and refuses a stack that is not whole. */
     void prepare(PrintStream out) {
         if (stack.ports().nodesPerRegion() < Drill.REPLICAS) {
             throw new StackException("the drill needs " + Drill.REPLICAS + " nodes in a region, and this stack has "
@@ -44,7 +45,7 @@ final class DrillCluster implements Cluster {
             throw new StackException("the stack is down: run " + stack.home().command("up"));
         }
         if (Files.exists(killedFile)) {
-            out.println("The last drill did not finish. Starting the nodes that it killed …");
+            out.println("The last drill did not finish. Bringing back the nodes that it stopped …");
             restore();
         }
         StackState state = state();
@@ -62,6 +63,17 @@ final class DrillCluster implements Cluster {
 
     @Override
     public void kill(List<String> names) {
+        Map<String, ProcessHandle> processes = noteVictims(names);
+        processes.values().forEach(ProcessHandle::destroyForcibly);
+        processes.forEach((name, process) -> NodeCommand.awaitEnd(process, name));
+    }
+
+    @Override
+    public void pause(String name) {
+        NodeCommand.signal("STOP", noteVictims(List.of(name)).get(name));
+    }
+
+    private Map<String, ProcessHandle> noteVictims(List<String> names) {
         StackState state = state();
         Map<String, Started> killed = new LinkedHashMap<>();
         Map<String, ProcessHandle> processes = new LinkedHashMap<>();
@@ -76,8 +88,7 @@ final class DrillCluster implements Cluster {
             processes.put(name, process);
         }
         new StackState(state.ports(), killed).save(killedFile);
-        processes.values().forEach(ProcessHandle::destroyForcibly);
-        processes.forEach((name, process) -> NodeCommand.awaitEnd(process, name));
+        return processes;
     }
 
     @Override
@@ -86,6 +97,10 @@ final class DrillCluster implements Cluster {
         if (killed == null) {
             return;
         }
+        killed.services().values().stream()
+                .map(Started::alive)
+                .filter(Objects::nonNull)
+                .forEach(process -> NodeCommand.signal("CONT", process));
         StackState state = state();
         List<Service> nodes =
                 killed.services().keySet().stream().map(stack::service).toList();

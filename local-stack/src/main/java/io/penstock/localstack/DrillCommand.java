@@ -25,11 +25,11 @@ import picocli.CommandLine.Mixin;
         name = "drill",
         mixinStandardHelpOptions = true,
         description = {
-            "Kills nodes under load and checks that no acknowledged message is lost.",
+            "Kills and pauses nodes under load, counts failed publishes, and checks that no acknowledged message is lost.",
             "",
             "The drill publishes and consumes through a stream with three replicas. It kills the leader's zone, brings it"
-                    + " back, and then does the same to both followers. This takes about a minute and interrupts the"
-                    + " stack's other clients too.",
+                    + " back, pauses the leader's zone for 2 s, and then kills both followers. This takes about a"
+                    + " minute and interrupts the stack's other clients too.",
             "",
             "It exits with 1 if a message is lost, stored twice or acknowledged without quorum. It restarts the nodes"
                     + " and deletes its stream, also after Ctrl-C.",

@@ -7,6 +7,9 @@ public interface Cluster {
     /** Sends SIGKILL to the named nodes and waits until they have exited. */
     void kill(List<String> names);
 
-    /** Starts the killed nodes and waits until they have caught up. */
+    /** Sends SIGSTOP to the named node. */
+    void pause(String name);
+
+    /** Resumes the paused nodes, starts the killed ones, and waits until they have caught up. */
     void restore();
 }

@@ -17,11 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** The steps of one drill: under load, it kills the leader's zone and then the quorum. */
+/** The steps of one drill: under load, it kills the leader's zone, pauses it, and then kills the quorum. */
 public final class Drill {
     public static final int REPLICAS = 3;
 
     private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration MAX_WAIT = Duration.ofSeconds(90);
 
@@ -56,6 +57,7 @@ public final class Drill {
             load.start();
             keepFlowing("before any fault");
             loseZone();
+            pauseZone();
             loseQuorum();
             Report report = check();
             out.print("\n" + report.text());
@@ -73,6 +75,17 @@ public final class Drill {
         cluster.restore();
         say(leader + " has caught up");
         keepFlowing("after the return of " + leader);
+    }
+
+    private void pauseZone() throws IOException, JetStreamApiException, InterruptedException {
+        String leader = stream.placement().getLeader();
+        tally.begin(Fault.PAUSE);
+        cluster.pause(leader);
+        say("Paused the leader's zone for " + PAUSE.toSeconds() + " s: " + leader + " (SIGSTOP)");
+        pass(PAUSE);
+        cluster.restore();
+        say(leader + " runs again");
+        keepFlowing("after the pause of " + leader);
     }
 
     /** The leader survives, because it is the node that could wrongly acknowledge alone. */

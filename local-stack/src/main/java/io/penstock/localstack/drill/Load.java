@@ -19,7 +19,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Load {
     private static final long TICK_NANOS = Duration.ofMillis(5).toNanos();
-    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The usual timeout of clients. A publish that is not acknowledged by then has failed, and is sent again. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
     private static final int MAX_RETRIES_PER_TICK = 4;
     private static final int TICKS_PER_PULL = 20;
     private static final String PULL_SUBJECT =
@@ -93,6 +96,7 @@ final class Load {
                 && System.nanoTime() - attempts.element().nanos() > RETRY_NANOS) {
             int message = attempts.remove().message();
             if (!tally.isAcknowledged(message)) {
+                tally.onError(message);
                 publish(message);
                 retries++;
             }
@@ -106,14 +110,16 @@ final class Load {
     }
 
     private void onAnswer(Message answer) {
+        int message = Integer.parseInt(answer.getSubject().substring(ackPrefix.length()));
         if (answer.isStatusMessage()) {
+            tally.onError(message);
             lastRefusal = answer.getStatus().getMessage();
             return;
         }
         try {
-            int message = Integer.parseInt(answer.getSubject().substring(ackPrefix.length()));
             tally.onAck(message, new PublishAck(answer).getSeqno(), System.nanoTime());
         } catch (IOException | JetStreamApiException e) {
+            tally.onError(message);
             lastRefusal = e.getMessage();
         }
     }

@@ -18,14 +18,16 @@ record Report(
         int redelivered,
         int sentWithoutQuorum,
         int acknowledgedWithoutQuorum,
-        Pause zone,
-        Pause quorum) {
-    /** The longest times without a new acknowledgement and without a new delivery. */
-    record Pause(Duration publishing, Duration consuming) {
+        Effect zoneLost,
+        Effect zonePaused,
+        Effect noQuorum) {
+    /** What the client saw of a fault: failed publishes, and the longest times without an acknowledgement and a delivery. */
+    record Effect(int errors, Duration publishing, Duration consuming) {
         String text() {
             return String.format(
                     Locale.ROOT,
-                    "%.2f s publishing, %.2f s consuming",
+                    "%,d failed publishes; longest wait %.2f s publishing, %.2f s consuming",
+                    errors,
                     publishing.toMillis() / 1e3,
                     consuming.toMillis() / 1e3);
         }
@@ -39,12 +41,13 @@ record Report(
         return String.format(
                 Locale.ROOT,
                 """
-                Acknowledged              %,d of %,d
-                  without quorum          %,d of %,d
-                Lost                      %,d
-                Repeated                  %,d stored twice, %,d redelivered
-                Longest pause, zone lost  %s
-                Longest pause, no quorum  %s
+                Acknowledged      %,d of %,d
+                  without quorum  %,d of %,d
+                Lost              %,d
+                Repeated          %,d stored twice, %,d redelivered
+                Zone lost         %s
+                Zone paused       %s
+                No quorum         %s
 
                 %s
                 """,
@@ -55,8 +58,9 @@ record Report(
                 lost.size(),
                 storedTwice,
                 redelivered,
-                zone.text(),
-                quorum.text(),
+                zoneLost.text(),
+                zonePaused.text(),
+                noQuorum.text(),
                 failures().isEmpty()
                         ? "Passed: every acknowledged message was stored once and consumed."
                         : "FAILED: " + String.join("; ", failures()) + ".");

@@ -13,6 +13,7 @@ final class Tally {
     enum Fault {
         NONE,
         ZONE,
+        PAUSE,
         QUORUM
     }
 
@@ -24,6 +25,8 @@ final class Tally {
     private final BitSet redelivered = new BitSet();
     private final BitSet sentWithoutQuorum = new BitSet();
     private final BitSet acknowledgedWithoutQuorum = new BitSet();
+    private final BitSet failed = new BitSet();
+    private final Map<Fault, Integer> errors = new EnumMap<>(Fault.class);
     private final Gaps ackGaps;
     private final Gaps deliveryGaps;
     private Fault fault = Fault.NONE;
@@ -62,6 +65,14 @@ final class Tally {
         if (!acknowledged.get(message)) {
             acknowledged.set(message);
             ackGaps.end(fault, nanos);
+        }
+    }
+
+    /** A publish was refused or timed out. Each message counts once. */
+    synchronized void onError(int message) {
+        if (!failed.get(message)) {
+            failed.set(message);
+            errors.merge(fault, 1, Integer::sum);
         }
     }
 
@@ -111,12 +122,13 @@ final class Tally {
                 redelivered.cardinality(),
                 sentWithoutQuorum.cardinality(),
                 acknowledgedWithoutQuorum.cardinality(),
-                pause(Fault.ZONE),
-                pause(Fault.QUORUM));
+                effect(Fault.ZONE),
+                effect(Fault.PAUSE),
+                effect(Fault.QUORUM));
     }
 
-    private Report.Pause pause(Fault during) {
-        return new Report.Pause(ackGaps.longest(during), deliveryGaps.longest(during));
+    private Report.Effect effect(Fault during) {
+        return new Report.Effect(errors.getOrDefault(during, 0), ackGaps.longest(during), deliveryGaps.longest(during));
     }
 
     /** The longest time between two events, by the fault during which it ended. */

@@ -91,8 +91,20 @@ class TallyTest {
         tally.begin(Fault.QUORUM);
         complete(tally.nextMessage(), 8210, 9410);
         assertThat(tally.report(stored).text())
-                .contains("zone lost  0.30 s publishing, 0.50 s consuming")
-                .contains("no quorum  7.00 s publishing, 8.00 s consuming");
+                .contains("Zone lost         0 failed publishes; longest wait 0.30 s publishing, 0.50 s consuming")
+                .contains("No quorum         0 failed publishes; longest wait 7.00 s publishing, 8.00 s consuming");
+    }
+
+    @Test
+    void aFailedPublishCountsOnceForTheFaultThatItMet() {
+        tally.begin(Fault.PAUSE);
+        int message = tally.nextMessage();
+        tally.onError(message);
+        tally.begin(Fault.QUORUM);
+        tally.onError(message);
+        complete(message, 0, 0);
+        assertThat(tally.report(stored).text())
+                .contains("Zone paused       1 failed", "No quorum         0 failed", "Passed");
     }
 
     @Test
