@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BalancerWireTest {
     private static final int REPLICATED = 12;
     private static final int SINGLE = 24;
+    private static final int IDLE_PERCENT = 30;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -156,7 +157,19 @@ class BalancerWireTest {
 
     /** Waits until the plan stays empty for longer than the time between two rounds. */
     private JsonNode awaitRest(int count) {
-        return await("rest").during(Duration.ofSeconds(4)).until(this::plan, plan -> isBalanced(plan, count));
+        return await("rest")
+                .during(Duration.ofSeconds(4))
+                .until(this::plan, plan -> isBalanced(plan, count) && nobodyIsSpared(plan));
+    }
+
+    /** The balancer moves nothing to a node that is settling or busy, as a new process on a starved machine is. */
+    private static boolean nobodyIsSpared(JsonNode plan) {
+        return plan.path("nodes")
+                .valueStream()
+                .filter(node -> node.path("replicas").asInt() == 0
+                        || node.path("single_replica_streams").asInt() == 0)
+                .allMatch(node -> node.path("state").asText().equals("online")
+                        && node.path("busy_percent").asInt() < IDLE_PERCENT);
     }
 
     /** Publishes to the first streams in turn until told to stop, and then once more to each. */

@@ -128,6 +128,9 @@ class CatchUpWireTest {
     @Test
     @Order(4)
     void aRepairFetchesOnlyTheLostSegment() throws Exception {
+        // With a short log, a checkpoint during the follower's start would add a snapshot to the bytes counted here.
+        reload(leader, "log_retention: 1M", "log_retention: 1G");
+        reload(3 - leader - follower, "log_retention: 1M", "log_retention: 1G");
         nodes.node(follower).allowError("the file is missing");
         stopFollower();
         try (Stream<Path> files = Files.walk(nodes.home(follower))) {
@@ -158,8 +161,9 @@ class CatchUpWireTest {
     private static void reload(int node, String old, String setting) throws Exception {
         Path file = nodes.home(node).resolve("node.conf");
         Files.writeString(file, Files.readString(file).replace(old, setting));
+        int logged = nodes.node(node).log().length();
         nodes.node(node).signal("HUP");
-        nodes.node(node).awaitLog("Reloaded server configuration");
+        eventually().until(() -> nodes.node(node).log().indexOf("Reloaded server configuration", logged) >= 0);
     }
 
     /** Publishes three times, each followed by a checkpoint. Without retention, the log then lacks the first part. */
