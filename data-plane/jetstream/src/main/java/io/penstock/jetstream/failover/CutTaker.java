@@ -36,6 +36,9 @@ final class CutTaker {
 
     private static final long MISSING_RETRY_NANOS = 10_000_000_000L;
 
+    /** Without it, a dense history would be due again after every trim, and no cut would be taken. */
+    private static final long TRIM_SLACK_NANOS = 1_000_000_000L;
+
     /** A standby keeps up while its cuts are at most so far apart. */
     private static final long KEEPS_UP_NANOS = 2_000_000_000L;
 
@@ -144,7 +147,7 @@ final class CutTaker {
     }
 
     private boolean isTrimDue() {
-        return CutRecord.isTrimDue(machine, stream.group().mayExpire() ? loop.now() : 0);
+        return CutRecord.isTrimDue(machine, stream.group().mayExpire() ? loop.now() - TRIM_SLACK_NANOS : 0);
     }
 
     /** Whether to ask for the missing consumers again. */
