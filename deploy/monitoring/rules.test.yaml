@@ -60,6 +60,36 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'penstock_node_sick{job="penstock-broker",instance="n1",cause="writes_hang"}', values: 0x17 1x2}
+    alert_rule_test:
+      - alertname: PenstockNodeSick
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1, cause: writes_hang}
+            exp_annotations: {summary: "Node n1 is sick: writes_hang.", runbook: "docs/operations/runbooks.md#node-sick"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_node_sick{job="penstock-broker",instance="n1",cause="writes_hang"}', values: 0x19 1}
+    alert_rule_test:
+      - {alertname: PenstockNodeSick, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_node_avoided{job="penstock-broker",instance="n1"}', values: 0x5 1 0 1 0 1 0x9}
+    alert_rule_test:
+      - alertname: PenstockNodeOftenSick
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 keeps giving up its groups.", runbook: "docs/operations/runbooks.md#node-sick"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_node_avoided{job="penstock-broker",instance="n1"}', values: 0x5 1 0x13}
+    alert_rule_test:
+      - {alertname: PenstockNodeOftenSick, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - {series: 'penstock_disk_free_bytes{job="penstock-broker",instance="n1"}', values: 40000-100x90}
       - {series: 'penstock_disk_reserve_bytes{job="penstock-broker",instance="n1"}', values: 1000x90}
     alert_rule_test:

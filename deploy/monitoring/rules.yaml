@@ -26,6 +26,20 @@ groups:
         annotations:
           summary: "/healthz of node {{ $labels.instance }} fails."
           runbook: docs/operations/runbooks.md#node-unhealthy
+      - alert: PenstockNodeSick
+        expr: penstock_node_sick == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} is sick: {{ $labels.cause }}."
+          runbook: docs/operations/runbooks.md#node-sick
+      - alert: PenstockNodeOftenSick
+        expr: changes(penstock_node_avoided[1h]) >= 6 or avg_over_time(penstock_node_avoided[1h]) > 0.25
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} keeps giving up its groups."
+          runbook: docs/operations/runbooks.md#node-sick
       - alert: PenstockDiskFilling
         expr: predict_linear(penstock_disk_free_bytes[1h], 6 * 3600) < penstock_disk_reserve_bytes
         for: 15m

@@ -5859,7 +5859,7 @@ export interface components {
         };
         BalancerObstacle: {
             /** @enum {string} */
-            kind: "too_many_offline" | "no_quorum" | "no_node" | "no_room" | "single_replica" | "stream_too_large" | "disk_full" | "hot_loop";
+            kind: "too_many_offline" | "no_quorum" | "no_node" | "no_room" | "single_replica" | "stream_too_large" | "disk_full" | "hot_loop" | "sick_node";
             /** @description Empty for the whole cluster. */
             node: string;
             message: string;

@@ -60,7 +60,8 @@ BalancerObstacle:
   type: object
   required: [kind, node, message]
   properties:
-    kind: {type: string, enum: [too_many_offline, no_quorum, no_node, no_room, single_replica, stream_too_large, disk_full, hot_loop]}
+    kind: {type: string, enum: [too_many_offline, no_quorum, no_node, no_room, single_replica, stream_too_large, disk_full, hot_loop,
+        sick_node]}
     node: {type: string, description: Empty for the whole cluster.}
     message: {type: string}
 

@@ -88,7 +88,7 @@ spec:
             - {name: routes, containerPort: 6222}
             - {name: peers, containerPort: 6322}
             - {name: metrics, containerPort: 8222}
-          # js-server-only passes during a recovery of any length and on a full disk, where a restart would not help.
+          # js-server-only passes during a recovery of any length and on a full or hung disk, where a restart would not help.
           startupProbe:
             httpGet: {scheme: HTTPS, port: metrics, path: "/healthz?js-server-only=1"}
             periodSeconds: 2

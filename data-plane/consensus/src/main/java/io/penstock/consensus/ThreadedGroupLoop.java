@@ -36,7 +36,9 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
 
+    /** Odd while a task runs. Written by the loop thread. */
     private final AtomicLong turn = new AtomicLong();
+
     private final LongSupplier clock;
     private final LongConsumer turns;
     private final Thread thread;
@@ -107,9 +109,10 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
         return timer;
     }
 
-    /** A number that tells the running task from the ones before it; 0 between tasks. Any thread. */
+    /** A number that changes with each task; -1 while the loop has nothing to do. Any thread. */
     public long turn() {
-        return turn.getOpaque();
+        long present = turn.getOpaque();
+        return present % 2 == 0 && tasks.isEmpty() ? -1 : present;
     }
 
     public Thread thread() {
@@ -234,13 +237,13 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
 
     /** Returns the time at which the task ended. */
     private long runTurn(Runnable task, long begun) {
-        turn.setOpaque(begun);
+        turn.setOpaque(turn.getPlain() + 1);
         try {
             task.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
             LOG.error("task failed on loop {}", thread.getName(), e);
         }
-        turn.setOpaque(0);
+        turn.setOpaque(turn.getPlain() + 1);
         long ended = System.nanoTime();
         busyNanos += ended - begun;
         turns.accept(ended - begun);

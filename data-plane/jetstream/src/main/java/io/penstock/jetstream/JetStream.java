@@ -9,6 +9,7 @@ import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.ThreadedGroupLoop;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.JsApi;
@@ -299,6 +300,11 @@ public final class JetStream implements AutoCloseable {
             var account = broker.accounts().find(name);
             return account == null ? 0 : account.limits().maxConnections();
         });
+    }
+
+    /** The control loop and the group loops, for watching them. */
+    public List<ThreadedGroupLoop> loops() {
+        return loops.all();
     }
 
     public NodeClock clock() {

@@ -26,7 +26,7 @@ public record JetStreamStats(
         long apiWaiting,
         List<AccountStats> accounts) {
     /** Nothing is known. */
-    static final JetStreamStats NONE = new JetStreamStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
+    public static final JetStreamStats NONE = new JetStreamStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
 
     /**
      * One account.

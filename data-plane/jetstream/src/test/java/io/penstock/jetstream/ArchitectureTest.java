@@ -35,6 +35,7 @@ class ArchitectureTest {
             ".cluster.balance",
             ".cluster.placement",
             ".cluster.membership",
+            ".cluster.health",
             ".cluster.hosting",
             ".cluster.rpc",
             ".cluster.meta",

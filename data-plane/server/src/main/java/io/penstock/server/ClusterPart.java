@@ -6,6 +6,7 @@ import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
 import io.penstock.consensus.RaftEngine;
+import io.penstock.consensus.ThreadedGroupLoop;
 import io.penstock.consensus.link.LinkOptions;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.TcpPeerLinks;
@@ -13,6 +14,8 @@ import io.penstock.consensus.raft.RaftNode;
 import io.penstock.consensus.raft.RaftOptions;
 import io.penstock.jetstream.ClusterJoin;
 import io.penstock.jetstream.cluster.ClusterReports;
+import io.penstock.jetstream.cluster.health.HealthWatch;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.StoreIdentity;
@@ -26,11 +29,13 @@ import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
 import io.penstock.storage.disk.Disk;
+import io.penstock.storage.disk.WatchedDisk;
 import io.penstock.storage.journal.Journal;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,6 +64,7 @@ final class ClusterPart implements ClusterJoin {
             Thread.ofPlatform().name("metadata-writer").daemon().factory());
     private volatile ClusterNode node;
     private volatile ClockWatch clockWatch;
+    private volatile HealthWatch healthWatch;
     private volatile int maxHaAssets;
 
     private volatile JetStreamSettings.CatchUp catchUp;
@@ -261,6 +267,19 @@ final class ClusterPart implements ClusterJoin {
         node.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
     }
 
+    void watchHealth(WatchedDisk watched, List<ThreadedGroupLoop> loops) {
+        healthWatch = new HealthWatch(node.health(), watched, directory, loops);
+        healthWatch.start();
+    }
+
+    void stopWatching() {
+        healthWatch.close();
+    }
+
+    NodeHealth health() {
+        return node.health();
+    }
+
     /** Runs an action, which may wait for the disk, once the cluster has confirmed this node's store. */
     void whenConfirmed(Runnable action) {
         var _ = node.storeConfirmed().thenRunAsync(action, writer);
@@ -282,7 +301,7 @@ final class ClusterPart implements ClusterJoin {
 
     /** Asks for a report; {@code otherwise} when there is no answer. */
     <T> T ask(Function<ClusterReports, T> question, T otherwise) {
-        return await(node.ask(question), otherwise);
+        return health().isLoopStuck() ? otherwise : await(node.ask(question), otherwise);
     }
 
     /** The cluster version, which any thread may read. */
@@ -292,7 +311,7 @@ final class ClusterPart implements ClusterJoin {
 
     /** What this node carries now. */
     ClusterReports.Hosted hosted() {
-        return await(node.hosted(), ClusterReports.Hosted.NONE);
+        return health().isLoopStuck() ? ClusterReports.Hosted.NONE : await(node.hosted(), ClusterReports.Hosted.NONE);
     }
 
     private static <T> T await(Future<T> answer, T otherwise) {

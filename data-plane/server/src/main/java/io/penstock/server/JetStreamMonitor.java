@@ -11,6 +11,8 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
+import io.penstock.jetstream.cluster.health.Ailment;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.clock.NodeClock;
@@ -27,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** What the monitoring pages show of this node's JetStream. Any thread. */
 final class JetStreamMonitor implements JetStreamSource {
@@ -63,14 +66,33 @@ final class JetStreamMonitor implements JetStreamSource {
     @Override
     public String problem() {
         String problem = jetStream.problem();
+        Ailment ailment = cluster == null ? Ailment.NONE : cluster.health().ailment();
+        if (problem == null && ailment != Ailment.NONE) {
+            return "this node is sick: " + ailment.cause();
+        }
         return problem != null || cluster == null
                 ? problem
                 : cluster.ask(ClusterReports::problem, "JetStream gives no answer");
     }
 
     @Override
+    public NodeHealth health() {
+        return cluster == null ? null : cluster.health();
+    }
+
+    @Override
+    public boolean hasJoined() {
+        return joined || cluster == null;
+    }
+
+    /** Waiting for a loop that is stuck would occupy the few threads that serve monitoring. */
+    private JetStreamStats unlessStuck(Supplier<JetStreamStats> stats) {
+        return cluster != null && cluster.health().isLoopStuck() ? JetStreamStats.NONE : stats.get();
+    }
+
+    @Override
     public String notJoined() {
-        if (joined || cluster == null) {
+        if (hasJoined()) {
             return null;
         }
         return cluster.ask(
@@ -152,7 +174,7 @@ final class JetStreamMonitor implements JetStreamSource {
 
     @Override
     public ObjectNode varz() {
-        JetStreamStats stats = here(jetStream.sums());
+        JetStreamStats stats = here(unlessStuck(jetStream::sums));
         ObjectNode block = Nodes.object();
         block.set("config", config());
         block.set("stats", figures(stats));
@@ -218,7 +240,7 @@ final class JetStreamMonitor implements JetStreamSource {
 
     @Override
     public ObjectNode jsz(Wanted wanted) {
-        JetStreamStats led = jetStream.stats();
+        JetStreamStats led = unlessStuck(jetStream::stats);
         JetStreamStats stats = here(led);
         ObjectNode page = figures(stats);
         page.set("config", config());
@@ -396,7 +418,7 @@ final class JetStreamMonitor implements JetStreamSource {
 
     @Override
     public List<StreamFigures> streams() {
-        return jetStream.streamStats().accounts().stream()
+        return unlessStuck(jetStream::streamStats).accounts().stream()
                 .flatMap(account -> account.streams().stream()
                         .map(stream -> new StreamFigures(
                                 account.name(),

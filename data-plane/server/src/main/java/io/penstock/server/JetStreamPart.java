@@ -24,6 +24,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.EncryptedDisk;
 import io.penstock.storage.disk.FailStopDisk;
 import io.penstock.storage.disk.StoreKeys;
+import io.penstock.storage.disk.WatchedDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,8 @@ final class JetStreamPart {
         describe(log, plain, keys, archive);
         try {
             Files.createDirectories(plain.storeDirectory());
-            Disk disk = EncryptedDisk.of(new FailStopDisk(environment.disk()), plain.storeDirectory(), keys);
+            WatchedDisk watched = new WatchedDisk(environment.disk());
+            Disk disk = EncryptedDisk.of(new FailStopDisk(watched), plain.storeDirectory(), keys);
             archive.open(disk, plain.storeDirectory());
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
@@ -120,6 +122,7 @@ final class JetStreamPart {
             listeners.forEach(broker.accounts()::addListener);
             if (cluster != null) {
                 cluster.begin();
+                cluster.watchHealth(watched, started.loops());
             } else {
                 started.serveSystem(system);
             }
@@ -303,6 +306,9 @@ final class JetStreamPart {
     void close() {
         detach.run();
         archive.stop();
+        if (cluster != null) {
+            cluster.stopWatching();
+        }
         jetStream.close();
         if (cluster != null) {
             cluster.close();

@@ -63,6 +63,7 @@ final class TestingNodes implements AutoCloseable {
     private final TestingPem tls;
 
     private final Map<Integer, String> names = new HashMap<>();
+    private final Map<Integer, Path> launchers = new HashMap<>();
     private boolean faultInjected;
 
     /** Further lines of every node's file. */
@@ -120,6 +121,16 @@ final class TestingNodes implements AutoCloseable {
     /** Gives a node another {@code server_name} from its next start on. */
     void rename(int node, String name) {
         names.put(node, name);
+    }
+
+    /** Adds to the environment of a node, before its first start. A value may use shell variables. */
+    void environment(int node, Map<String, String> variables) throws IOException {
+        StringBuilder script = new StringBuilder("#!/bin/sh\n");
+        variables.forEach((name, value) -> script.append("export %s=\"%s\"\n".formatted(name, value)));
+        script.append("exec '%s' \"$@\"\n".formatted(Programs.broker()));
+        Path launcher = Files.writeString(Files.createDirectories(home(node)).resolve("launch"), script);
+        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        launchers.put(node, launcher);
     }
 
     void founders(int count) {
@@ -191,7 +202,8 @@ final class TestingNodes implements AutoCloseable {
                         accounts + settings,
                         clustered ? cluster : ""));
         if (nodes[node] == null) {
-            nodes[node] = TestingNode.start(home, "-c", file.toString());
+            nodes[node] =
+                    TestingNode.start(launchers.getOrDefault(node, Programs.broker()), home, "-c", file.toString());
         } else {
             nodes[node].launch();
         }

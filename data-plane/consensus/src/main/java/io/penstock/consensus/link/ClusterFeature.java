@@ -73,7 +73,9 @@ public enum ClusterFeature {
     /** A voter keeps its promise to a leader that returns during an election, so leaders may wait out a stall. */
     WAITING_LEADERS(12),
     /** A client's node numbers its requests, and resends them to a stream's next leader. */
-    RESENDS(12);
+    RESENDS(12),
+    /** Nodes report their health to each other. */
+    HEALTH_REPORTS(12);
 
     private final int version;
 

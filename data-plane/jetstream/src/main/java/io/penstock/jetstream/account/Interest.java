@@ -1,46 +1,87 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Withdrawal;
 import io.penstock.protocol.Subjects;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a stream or a consumer listens to. Owned by the loop. */
+/** What a stream or a consumer listens to. Owned by the loop, but the group's {@link Withdrawal} suspends it from outside. */
 public final class Interest {
+    private static final class Entry {
+        private final InternalClient client;
+        private final InternalHandler handler;
+
+        /** Null while suspended. */
+        private InternalSubscription subscription;
+
+        Entry(InternalClient client, InternalHandler handler) {
+            this.client = client;
+            this.handler = handler;
+        }
+
+        void close() {
+            if (subscription != null) {
+                subscription.close();
+                subscription = null;
+            }
+        }
+    }
+
     private final AccountContext account;
-    private final Map<String, InternalSubscription> subscriptions = new TreeMap<>();
+    private final Withdrawal withdrawal;
+    private final Runnable update = this::update;
+
+    /** By subject. Guarded by this. */
+    private final Map<String, Entry> entries = new TreeMap<>();
 
     /** Empty for plain subscriptions. */
     private final String queue;
 
-    public Interest(AccountContext account) {
-        this(account, "");
+    public Interest(AccountContext account, GroupContext group) {
+        this(account, group, "");
     }
 
     /** @param queue the queue group to listen in; empty for none */
-    public Interest(AccountContext account, String queue) {
+    public Interest(AccountContext account, GroupContext group, String queue) {
         this.account = account;
+        this.withdrawal = group.withdrawal();
         this.queue = queue;
     }
 
     /** Listens to these subjects and to no others. What is old ends first: no message is heard twice. */
-    public void only(Map<String, InternalHandler> wanted) {
-        subscriptions.entrySet().removeIf(e -> {
+    public synchronized void only(Map<String, InternalHandler> wanted) {
+        entries.entrySet().removeIf(e -> {
             if (wanted.containsKey(e.getKey())) {
                 return false;
             }
             e.getValue().close();
             return true;
         });
-        wanted.forEach((subject, handler) -> subscriptions.computeIfAbsent(subject, s -> subscribe(s, handler)));
+        wanted.forEach(
+                (subject, handler) -> entries.computeIfAbsent(subject, _ -> new Entry(account.client(), handler)));
+        if (entries.isEmpty()) {
+            withdrawal.removeListener(update);
+        } else {
+            withdrawal.addListener(update);
+            update();
+        }
     }
 
-    private InternalSubscription subscribe(String subject, InternalHandler handler) {
-        return queue.isEmpty()
-                ? account.client().subscribe(subject, handler)
-                : account.client().subscribeQueue(subject, queue, handler);
+    private synchronized void update() {
+        entries.forEach((subject, entry) -> {
+            if (withdrawal.isActive()) {
+                entry.close();
+            } else if (entry.subscription == null) {
+                entry.subscription = queue.isEmpty()
+                        ? entry.client.subscribe(subject, entry.handler)
+                        : entry.client.subscribeQueue(subject, queue, entry.handler);
+            }
+        });
     }
 
     /** Whether a subject is among those a stream takes. */

@@ -56,6 +56,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     private final Batcher batcher;
     private final ReadBarrier reads;
     private final Freshness freshness;
+    private final Withdrawal withdrawal = new Withdrawal();
 
     /** Requests whose turn has come. */
     private final ArrayDeque<Runnable> released = new ArrayDeque<>();
@@ -348,6 +349,11 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     @Override
     public boolean sure() {
         return log.holdsLease();
+    }
+
+    @Override
+    public Withdrawal withdrawal() {
+        return withdrawal;
     }
 
     @Override

@@ -64,6 +64,9 @@ public interface GroupContext {
 
     Freshness freshness();
 
+    /** Any thread. */
+    Withdrawal withdrawal();
+
     /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
     boolean replicasUpToDate();
 

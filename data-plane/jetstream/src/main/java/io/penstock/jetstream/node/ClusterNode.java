@@ -20,6 +20,7 @@ import io.penstock.jetstream.cluster.LeaderTransfers;
 import io.penstock.jetstream.cluster.LeadershipHandOver;
 import io.penstock.jetstream.cluster.ReplicaChanges;
 import io.penstock.jetstream.cluster.UnservedItems;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.hosting.LoadMeter;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
@@ -90,6 +91,8 @@ public final class ClusterNode implements ClusterMember {
     private final ReplicaChanges replicas;
     private final Controller controller;
     private final StoreWiring stores;
+    private final NodeHealth health;
+    private final LeaderTransfers transfers;
     private long ticks;
     private boolean stopped;
 
@@ -126,7 +129,9 @@ public final class ClusterNode implements ClusterMember {
         this.streams = new MetadataStreams(machine);
         this.incarnation = NodeIdentity.recover(identity, store, machine, raft, control.random());
         PeerRpc rpc = new PeerRpc(self, links, loop, task -> inBackground(control.context(), task));
-        this.parts = ClusterParts.of(hosts, settings, incarnation, machine, rpc, new LocalGroups(hosts, groups));
+        this.health = new NodeHealth(links, raft, hosts.groups());
+        this.parts =
+                ClusterParts.of(hosts, settings, incarnation, machine, rpc, new LocalGroups(hosts, groups), health);
         this.api = ClusterApiWiring.of(hosts, settings, parts);
         this.formation = new ClusterFormation(settings, store, rpc, loop, incarnation, found -> openMetadata());
         this.joiner = new Joiner(settings, incarnation, identity, machine, rpc, parts.membership());
@@ -142,8 +147,8 @@ public final class ClusterNode implements ClusterMember {
         raft.admit(stores.checks()::admits);
         this.opener = new GroupOpener(self, incarnation, machine, store, parts.groups(), rpc, raft.stored());
         this.replicas = new ReplicaChanges(self, machine, parts.groups(), parts.membership(), rpc, loop);
-        LeaderTransfers transfers =
-                new LeaderTransfers(machine, parts.statuses(), parts.groups(), rpc, loop, settings.balanceNanos());
+        this.transfers = new LeaderTransfers(
+                machine, parts.statuses(), parts.groups(), health, rpc, loop, settings.balanceNanos());
         this.controller = new Controller(
                 settings, machine, formation, rpc, parts.placer(), replicas, transfers, parts.balancer());
         controller.serve();
@@ -295,6 +300,7 @@ public final class ClusterNode implements ClusterMember {
         }
         joiner.step();
         controller.step();
+        transfers.leaveIfSick();
         replicas.step();
         if (statusDue) {
             parts.usage().prune(machine.state());
@@ -382,6 +388,10 @@ public final class ClusterNode implements ClusterMember {
     }
 
     // --- any thread -----------------------------------------------------------------------------------------------
+
+    public NodeHealth health() {
+        return health;
+    }
 
     /** Answers requests of the system account from now on. */
     public void serveSystem(InternalClient client) {

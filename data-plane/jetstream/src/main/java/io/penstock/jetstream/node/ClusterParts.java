@@ -6,6 +6,7 @@ import io.penstock.jetstream.cluster.MetadataMemory;
 import io.penstock.jetstream.cluster.Readiness;
 import io.penstock.jetstream.cluster.StrandedGroups;
 import io.penstock.jetstream.cluster.balance.BalancerRounds;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
@@ -44,7 +45,8 @@ record ClusterParts(
             String incarnation,
             MetaMachine machine,
             PeerRpc rpc,
-            LocalGroups groups) {
+            LocalGroups groups,
+            NodeHealth health) {
         GroupHost control = hosts.control();
         ContentsMeter meter = new ContentsMeter(hosts);
         GroupUsage usage = new GroupUsage(hosts, groups);
@@ -54,10 +56,10 @@ record ClusterParts(
                 new MembershipStatus(settings, incarnation, machine, statuses, rpc, control.loop());
         HaAssetLimit haAssets = new HaAssetLimit(machine, usage::haConsumers, settings.haAssetLimit());
         PlacementCandidates nodes = new PlacementCandidates(machine, statuses, rpc, haAssets, settings);
-        GroupPlacer placer = new GroupPlacer(machine, nodes, control.random());
+        GroupPlacer placer = new GroupPlacer(machine, nodes, health, control.random());
         StrandedGroups stranded = new StrandedGroups(settings.name(), machine, groups, statuses, rpc, control.loop());
         Readiness readiness = new Readiness(hosts, machine, groups, nodes, placer, settings, stranded);
-        BalancerRounds balancer = new BalancerRounds(settings, machine, rpc, placer, control.context());
+        BalancerRounds balancer = new BalancerRounds(settings, machine, rpc, placer, health, control.context());
         return new ClusterParts(
                 machine,
                 rpc,

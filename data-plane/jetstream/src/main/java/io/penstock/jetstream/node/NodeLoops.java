@@ -1,6 +1,5 @@
 package io.penstock.jetstream.node;
 
-import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ThreadedGroupLoop;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.loop.clock.NodeClock;
@@ -41,7 +40,7 @@ public final class NodeLoops implements AutoCloseable {
     }
 
     /** The control loop first. */
-    public List<? extends GroupLoop> all() {
+    public List<ThreadedGroupLoop> all() {
         return loops;
     }
 

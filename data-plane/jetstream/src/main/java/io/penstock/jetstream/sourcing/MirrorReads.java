@@ -1,13 +1,12 @@
 package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalHandler;
-import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamSource;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 
 /**
  * Lets a mirror with {@code mirror_direct} answer direct gets in its origin's name, in a cluster or region. While a stream of that name
@@ -27,10 +26,11 @@ public final class MirrorReads {
     private static final long TRANSIT_NANOS = 1_000_000_000L;
 
     private final StreamLeader stream;
-    private final List<InternalSubscription> subscriptions = new ArrayList<>(0);
+    private final Interest gets;
 
     MirrorReads(StreamLeader stream) {
         this.stream = stream;
+        this.gets = new Interest(stream.account(), stream.group(), QUEUE);
     }
 
     /** The subject under which a mirror takes a direct get that names its origin. */
@@ -66,13 +66,12 @@ public final class MirrorReads {
     void update() {
         if (!stream.group().loopContext().distributed() || !answers(stream) || originAnswers()) {
             stop();
-        } else if (subscriptions.isEmpty()) {
+        } else {
             String subject =
                     GET + Subjects.fromUtf8(stream.machine().config().mirror().name());
             String mirror = stream.name();
             InternalHandler handler = message -> stream.requests().request(message, subject(message.subject(), mirror));
-            subscriptions.add(stream.account().client().subscribeQueue(subject, QUEUE, handler));
-            subscriptions.add(stream.account().client().subscribeQueue(subject + ".>", QUEUE, handler));
+            gets.only(Map.of(subject, handler, subject + ".>", handler));
         }
     }
 
@@ -84,7 +83,6 @@ public final class MirrorReads {
     }
 
     void stop() {
-        subscriptions.forEach(InternalSubscription::close);
-        subscriptions.clear();
+        gets.none();
     }
 }

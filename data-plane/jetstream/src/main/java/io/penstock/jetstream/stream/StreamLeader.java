@@ -93,8 +93,8 @@ public final class StreamLeader implements StreamEvents {
         this.ownership = new Ownership(machine.phase());
         this.publishes =
                 new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
-        this.subscriptions = new StreamSubscriptions(account, requests, (StreamHandler) publishes::receive);
         this.numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
+        this.subscriptions = new StreamSubscriptions(account, group, requests, (StreamHandler) publishes::receive);
         this.expiry = new ExpiryTimer(group, machine);
         this.cleanup = new DeferredCleanup(group, machine);
         this.consumers =

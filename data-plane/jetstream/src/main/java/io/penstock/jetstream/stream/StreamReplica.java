@@ -27,7 +27,7 @@ final class StreamReplica implements StreamEvents {
         this.group = group;
         this.account = account;
         this.machine = machine;
-        this.gets = new Interest(account.context(), QUEUE);
+        this.gets = new Interest(account.context(), group, QUEUE);
         account.hold(this);
         watch();
     }

@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
@@ -34,11 +35,12 @@ public final class StreamSubscriptions {
     /** The stream's name while it listens to everything, else null. */
     private String name;
 
-    StreamSubscriptions(AccountContext account, RequestHandler requests, InternalHandler publishes) {
+    StreamSubscriptions(
+            AccountContext account, GroupContext group, RequestHandler requests, InternalHandler publishes) {
         this.account = account;
-        this.publishers = new Interest(account, queue(account, "publish_"));
-        this.readers = new Interest(account, queue(account, "read_"));
-        this.flowControl = new Interest(account);
+        this.publishers = new Interest(account, group, queue(account, "publish_"));
+        this.readers = new Interest(account, group, queue(account, "read_"));
+        this.flowControl = new Interest(account, group);
         this.requests = requests;
         this.publishes = publishes;
     }

@@ -9,7 +9,7 @@ import java.time.Clock;
 
 /**
  * The server's log: {@code [pid] 2006/01/02 15:04:05.000000 [INF] text}, one line an event, to standard error or a file.
- * Safe for several threads; a line is written whole before the call returns. With {@link Syslog} it is queued instead.
+ * Safe for several threads; lines go through a {@link LineQueue} or to {@link Syslog}.
  */
 public final class ServerLog {
     private static final ServerLog INSTANCE =
@@ -19,15 +19,18 @@ public final class ServerLog {
     private final long pid;
     private final String prefix;
     private final Clock clock;
+    private final LineQueue lines = new LineQueue(
+            this::output,
+            count -> format(Level.WARN, count + " log lines were dropped because the log did not keep up"));
 
     /** Guarded by this. */
     private LogFile file;
 
-    /** Null unless lines go to syslog. Guarded by this. */
-    private Syslog syslog;
+    /** Null unless lines go to syslog. */
+    private volatile Syslog syslog;
 
-    /** Guarded by this. */
-    private LineTime time = new LineTime(false);
+    /** Guarded by itself, since the lock of this log is held while the disk is used. */
+    private volatile LineTime time = new LineTime(false);
 
     /** Guarded by this. */
     private boolean writeFailed;
@@ -84,12 +87,10 @@ public final class ServerLog {
         return true;
     }
 
-    /** Waits briefly for the lines that are still queued for syslog; to be called before the process ends. */
+    /** Waits briefly for the lines that are still queued; to be called before the process ends. */
     public void flush() {
-        Syslog queued;
-        synchronized (this) {
-            queued = syslog;
-        }
+        lines.flush();
+        Syslog queued = syslog;
         if (queued != null) {
             queued.flush();
         }
@@ -134,18 +135,32 @@ public final class ServerLog {
         }
     }
 
-    private synchronized void append(Level level, String text) {
-        if (syslog != null) {
-            syslog.write(level, clock.instant(), text);
-            return;
+    private void append(Level level, String text) {
+        Syslog daemon = syslog;
+        if (daemon != null) {
+            daemon.write(level, clock.instant(), text);
+        } else {
+            lines.write(format(level, text));
         }
+        if (level == Level.FATAL) {
+            flush();
+        }
+    }
+
+    private byte[] format(Level level, String text) {
         StringBuilder line = new StringBuilder(64 + text.length()).append(prefix);
         if (settings.timestamps()) {
-            time.append(line, clock.instant());
+            LineTime present = time;
+            synchronized (present) {
+                present.append(line, clock.instant());
+            }
             line.append(' ');
         }
         line.append('[').append(level.label()).append("] ").append(text).append('\n');
-        byte[] bytes = line.toString().getBytes(StandardCharsets.UTF_8);
+        return line.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private synchronized void output(byte[] bytes) {
         try {
             if (file != null) {
                 file.write(bytes);

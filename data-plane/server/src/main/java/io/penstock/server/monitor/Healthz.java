@@ -42,6 +42,18 @@ final class Healthz {
         return new Health(failure.code(), body);
     }
 
+    /** Whether this is a liveness or readiness probe whose answer waits for nothing. */
+    boolean isImmediate(Query query) {
+        JetStreamSource jetStream = source.jetStream();
+        try {
+            return query.text("account", "account").isEmpty()
+                    && (query.flag("js-server-only", "js-server-only")
+                            || (query.flag("joined", "joined") && jetStream != null && jetStream.hasJoined()));
+        } catch (PageException e) {
+            return false;
+        }
+    }
+
     private Failure check(Query query) throws PageException {
         String account = query.text("account", "account");
         String stream = query.text("stream", "stream");

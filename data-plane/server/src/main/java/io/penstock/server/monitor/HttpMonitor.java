@@ -95,6 +95,11 @@ public final class HttpMonitor {
         }
         String page = path.substring(base.length());
         String name = page.startsWith("/") ? page.substring(1) : page;
+        if (name.equals("healthz") && isProbe(request.uri())) {
+            // The workers may all be waiting for a hung disk, which a restart would not cure.
+            send(request, answer(name, query(request.uri())));
+            return;
+        }
         Callable<Answer> work = () -> answer(name, query(request.uri()));
         var _ = vertx.executeBlocking(work, false).onComplete(result -> {
             if (result.succeeded()) {
@@ -104,6 +109,14 @@ public final class HttpMonitor {
                 send(request, Answer.text(500, "internal error: see the server's log"));
             }
         });
+    }
+
+    private boolean isProbe(String uri) {
+        try {
+            return pages.health().isImmediate(query(uri));
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
     }
 
     private static Query query(String uri) {

@@ -6,6 +6,7 @@ import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.storage.archive.ObjectArchive;
@@ -37,6 +38,12 @@ public interface JetStreamSource {
 
     /** Why this node has not taken its place in the cluster since it started, or null once it has. */
     String notJoined();
+
+    /** Whether {@link #notJoined} is null for good. Does not block. */
+    boolean hasJoined();
+
+    /** Null on a node alone. Does not block. */
+    NodeHealth health();
 
     /** What is wrong with the first stream that does not work, or null. */
     String failedStream();

@@ -11,11 +11,14 @@ import io.penstock.claims.RateLimits;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.CatchUpFigures;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.jetstream.cluster.health.Ailment;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import io.penstock.server.archive.ArchiveMetrics;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.metrics.Scrape;
+import java.util.Locale;
 
 /** {@code /metrics}: figures for time-series databases, in the OpenMetrics text format. */
 final class Metrics {
@@ -191,8 +194,22 @@ final class Metrics {
         }
     }
 
-    private void jetStream(JetStreamSource jetStream) {
-        JetStreamSource.Totals totals = jetStream.totals();
+    private void health(NodeHealth health) {
+        Ailment present = health.ailment();
+        for (Ailment ailment : Ailment.values()) {
+            if (ailment != Ailment.NONE) {
+                gauge(
+                        "penstock_node_sick",
+                        "Whether the node is sick for this cause.",
+                        ailment == present ? 1 : 0,
+                        "cause",
+                        ailment.name().toLowerCase(Locale.ROOT));
+            }
+        }
+        gauge("penstock_node_avoided", "Whether the node leaves leading to others.", health.avoidsSelf() ? 1 : 0);
+    }
+
+    private void totals(JetStreamSource.Totals totals) {
         gauge("penstock_jetstream_memory_bytes", "Bytes in memory streams.", totals.memory());
         gauge("penstock_jetstream_storage_bytes", "Bytes in file streams.", totals.storage());
         gauge("penstock_jetstream_reserved_memory_bytes", "Memory promised to streams.", totals.reservedMemory());
@@ -202,6 +219,16 @@ final class Metrics {
         gauge("penstock_jetstream_messages", "Messages in all streams.", totals.messages());
         counter("penstock_jetstream_api_requests", "Requests to the API.", totals.apiTotal());
         counter("penstock_jetstream_api_errors", "Requests to the API that failed.", totals.apiErrors());
+    }
+
+    private void jetStream(JetStreamSource jetStream) {
+        NodeHealth health = jetStream.health();
+        if (health != null) {
+            health(health);
+        }
+        if (health == null || !health.isLoopStuck()) {
+            totals(jetStream.totals());
+        }
         long conflicts = jetStream.regionConflicts();
         if (conflicts >= 0) {
             gauge(

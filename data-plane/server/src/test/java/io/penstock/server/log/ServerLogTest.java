@@ -10,8 +10,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ServerLogTest {
@@ -33,6 +35,8 @@ class ServerLogTest {
         log.info("hello");
         log.debug("details");
 
+        log.flush();
+
         assertThat(standardError.toString(StandardCharsets.UTF_8)).isEqualTo("""
                         [42] 2026/03/04 05:06:07.089012 [INF] hello
                         [42] 2026/03/04 05:06:07.089012 [DBG] details
@@ -46,6 +50,8 @@ class ServerLogTest {
         log.debug("details");
         log.error("broken");
 
+        log.flush();
+
         assertThat(standardError.toString(StandardCharsets.UTF_8)).isEqualTo("[42] [ERR] broken\n");
     }
 
@@ -57,6 +63,8 @@ class ServerLogTest {
         for (int i = 0; i < 10; i++) {
             log.info("line number " + i);
         }
+
+        log.flush();
 
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> all = files.sorted().toList();
@@ -71,13 +79,32 @@ class ServerLogTest {
         Path path = directory.resolve("server.log");
         log.configure(file(path, 0, 0));
         log.info("before");
+        log.flush();
         Files.move(path, directory.resolve("moved.log"));
 
         assertThat(log.reopen()).isTrue();
         log.info("after");
 
+        log.flush();
+
         assertThat(Files.readString(path)).contains("after").doesNotContain("before");
         assertThat(Files.readString(directory.resolve("moved.log"))).contains("before");
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void goesOnWhileItsOutputHangsAndCountsWhatItDrops() {
+        synchronized (standardError) {
+            for (int i = 0; i < 10; i++) {
+                log.info("x".repeat(LineQueue.MAX_QUEUED_BYTES / 4));
+            }
+        }
+        log.flush();
+
+        String text = standardError.toString(StandardCharsets.UTF_8).replace("x", "");
+        long written = text.lines().filter(line -> line.contains("[INF]")).count();
+        assertThat(written).isBetween(4L, 5L);
+        assertThat(text).contains("[WRN] " + (10 - written) + " log lines were dropped");
     }
 
     @Test

@@ -116,11 +116,11 @@ public final class ClusterCommand {
                     "the drain ended early: it was cancelled, or " + name + " was restarted or removed");
         }
         for (JsonNode obstacle : plan.path("obstacles")) {
-            // These two concern a node in service, so they are left from the plan before the drain.
-            boolean stale = Set.of("disk_full", "hot_loop")
+            // These concern a node in service, and do not block its drain.
+            boolean unrelated = Set.of("disk_full", "hot_loop", "sick_node")
                     .contains(obstacle.path("kind").asText());
             if (obstacle.path("node").asText().equals(name)
-                    && !stale
+                    && !unrelated
                     && plan.path("moves_running").asInt() == 0) {
                 throw new AdminException("the drain is blocked, and continues once this is solved: "
                         + obstacle.path("message").asText());

@@ -45,7 +45,9 @@ final class Resignation {
     private long ledAt;
 
     private long resignedTerm = -1;
-    private boolean offerDue;
+
+    /** What made this leader resign, until a successor has been asked. */
+    private Fitness resignedFor;
 
     Resignation(NodeContext node, ReplicaState state, EngineHandle engine, Lease lease) {
         this.node = node;
@@ -73,17 +75,17 @@ final class Resignation {
         }
         refusesTerms = fitness.cannotWrite() && !fitness.responsive().isEmpty();
         state.avoid(fitness.avoided(), abstains(fitness.avoided(), now));
-        if (offerDue) {
+        if (resignedFor != null) {
             // By now the followers have answered the last entries, so the longest log is known.
-            offerDue = false;
-            successors(fitness, ranked, now).stream().findFirst().ifPresent(this::offer);
+            successors(resignedFor, ranked, now).stream().findFirst().ifPresent(this::offer);
+            resignedFor = null;
         }
         if (!fitness.hangs()) {
             return false;
         }
         long term = state.savedTerm();
         if (leads && term != resignedTerm && canElect(successors(fitness, ranked, now), fitness)) {
-            resign(term, fitness.hang());
+            resign(term, fitness);
         }
         return !leads || term == resignedTerm;
     }
@@ -118,15 +120,14 @@ final class Resignation {
         return !successors.isEmpty() && votes > state.members().voters().size() / 2;
     }
 
-    private void resign(long term, String cause) {
+    private void resign(long term, Fitness fitness) {
         resignedTerm = term;
-        offerDue = true;
+        resignedFor = fitness;
         // No later acknowledgement renews the lease of this term.
         lease.sawTerm(term + 1);
         NodeImpl present = engine.get();
         if (present != null) {
-            // The shared threads may all be waiting for the disk.
-            Thread.ofPlatform().name("raft-resign").daemon().start(() -> stepDown(present, term, cause));
+            node.groupThreads().execute(() -> stepDown(present, term, fitness.hang()));
         }
     }
 

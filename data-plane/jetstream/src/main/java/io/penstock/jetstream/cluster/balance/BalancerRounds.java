@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.balance;
 
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -38,6 +39,7 @@ public final class BalancerRounds {
     private final MetaMachine machine;
     private final PeerRpc rpc;
     private final GroupPlacer placer;
+    private final NodeHealth health;
     private final Relocations relocations;
     private final LoopContext control;
     private final History history;
@@ -52,11 +54,17 @@ public final class BalancerRounds {
     private long roundAt;
 
     public BalancerRounds(
-            ClusterSettings settings, MetaMachine machine, PeerRpc rpc, GroupPlacer placer, LoopContext control) {
+            ClusterSettings settings,
+            MetaMachine machine,
+            PeerRpc rpc,
+            GroupPlacer placer,
+            NodeHealth health,
+            LoopContext control) {
         this.settings = settings;
         this.machine = machine;
         this.rpc = rpc;
         this.placer = placer;
+        this.health = health;
         this.relocations = new Relocations(machine, placer);
         this.control = control;
         this.history = new History(settings.replaceNanos());
@@ -90,6 +98,7 @@ public final class BalancerRounds {
             inRound = false;
             return;
         }
+        health.avoided().keySet().forEach(node -> history.unsettle(node, now()));
         Observation seen = history.observe(machine.state(), loads, now());
         control.background(() -> Balancer.plan(seen, settings.uniqueTag(), settings.maxHaAssets()), (next, failure) -> {
             inRound = false;
@@ -175,7 +184,8 @@ public final class BalancerRounds {
     /** The latest plan; null unless this node leads the metadata. */
     public BalancerStatus status() {
         return machine.leading()
-                ? BalancerStatus.of(settings, machine.state(), plan, relocations.waitingNodes(), started)
+                ? BalancerStatus.of(
+                        settings, machine.state(), plan, relocations.waitingNodes(), health.avoided(), started)
                 : null;
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.balance;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.jetstream.cluster.health.Ailment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
@@ -131,8 +132,16 @@ public record BalancerStatus(
             MetaState metadata,
             Plan plan,
             Map<String, String> unplaced,
+            Map<String, Ailment> avoided,
             Map<Move.Reason, Long> started) {
-        List<Obstacle> obstacles = new ArrayList<>(plan.obstacles());
+        List<Obstacle> obstacles = new ArrayList<>();
+        avoided.forEach((node, ailment) -> {
+            if (ailment != Ailment.NONE) {
+                String message = "Node %s is sick: %s. It leaves leading to the others. Check its disk and its log.";
+                obstacles.add(new Obstacle(Obstacle.Kind.SICK_NODE, node, message.formatted(node, ailment.cause())));
+            }
+        });
+        obstacles.addAll(plan.obstacles());
         unplaced.forEach((node, why) -> obstacles.add(new Obstacle(Obstacle.Kind.NO_NODE, node, why)));
         Stream<MoveView> running =
                 Stream.concat(plan.running().stream(), plan.starting().stream()).map(move -> MoveView.of(move, true));

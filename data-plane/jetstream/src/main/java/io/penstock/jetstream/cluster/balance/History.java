@@ -49,6 +49,11 @@ final class History {
         hotSince = Map.of();
     }
 
+    /** A sick node counts as one that has just come back, so no optional move goes to it. */
+    void unsettle(String node, long now) {
+        nodes.computeIfPresent(node, (_, since) -> since.online() ? new Since(true, now) : since);
+    }
+
     /** Every node records moves as it applies them, so the next leader knows them too. */
     void groupChanged(GroupEntry before, GroupEntry after, long now) {
         if (before == null) {

@@ -16,6 +16,7 @@ public record Obstacle(Kind kind, String node, String message) {
         SINGLE_REPLICA,
         STREAM_TOO_LARGE,
         DISK_FULL,
-        HOT_LOOP
+        HOT_LOOP,
+        SICK_NODE
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster.placement;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
@@ -33,6 +34,7 @@ public final class GroupPlacer {
 
     private final MetaMachine machine;
     private final PlacementCandidates nodes;
+    private final NodeHealth health;
     private final Random random;
     private final MoveRoom room = new MoveRoom();
     private Set<String> fullNodes = Set.of();
@@ -58,9 +60,10 @@ public final class GroupPlacer {
         }
     }
 
-    public GroupPlacer(MetaMachine machine, PlacementCandidates nodes, Random random) {
+    public GroupPlacer(MetaMachine machine, PlacementCandidates nodes, NodeHealth health, Random random) {
         this.machine = machine;
         this.nodes = nodes;
+        this.health = health;
         this.random = random;
     }
 
@@ -171,11 +174,12 @@ public final class GroupPlacer {
     }
 
     private Found find(StreamConfig config, List<Placement.Candidate> all, Placement.Wanted wanted) {
-        List<Placement.Candidate> roomy = all.stream()
-                .filter(node -> node.online() && !fullNodes.contains(node.name()))
+        List<Placement.Candidate> sound = all.stream()
+                .filter(node -> node.online() && !fullNodes.contains(node.name()) && !health.avoids(node.name()))
                 .toList();
+        boolean selective = !fullNodes.isEmpty() || !health.avoided().isEmpty();
         List<Placement.Candidate> candidates =
-                !fullNodes.isEmpty() && Placement.choose(roomy, wanted).found() ? roomy : all;
+                selective && Placement.choose(sound, wanted).found() ? sound : all;
         Placement.Choice choice = Placement.choose(candidates, wanted);
         if (!choice.found()) {
             throw JsError.CLUSTER_NO_PEERS.raise(choice.problem());

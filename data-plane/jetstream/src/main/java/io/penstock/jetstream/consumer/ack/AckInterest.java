@@ -44,7 +44,7 @@ public final class AckInterest {
     public AckInterest(ConsumerContext context, Receiver receiver) {
         this.context = context;
         this.receiver = receiver;
-        this.interest = new Interest(context.account());
+        this.interest = new Interest(context.account(), context.group());
     }
 
     public void subscribe(boolean wanted) {

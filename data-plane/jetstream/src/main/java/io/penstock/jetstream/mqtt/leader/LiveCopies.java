@@ -50,7 +50,7 @@ final class LiveCopies {
     LiveCopies(QueueContext queue) {
         this.queue = queue;
         this.streams = new StreamFinder(queue.account());
-        this.interest = new Interest(queue.account());
+        this.interest = new Interest(queue.account(), queue.stream().group());
         this.inbox = ManagementSubjects.STREAM_REPLY_PREFIX
                 + Advisories.id(queue.stream().group().random()) + ".";
     }

@@ -57,7 +57,7 @@ final class Sends {
         this.queue = queue;
         this.copies = new LiveCopies(queue);
         this.loop = queue.stream().group().loop();
-        this.interest = new Interest(queue.account());
+        this.interest = new Interest(queue.account(), queue.stream().group());
         this.ingest = queue.stream().ingest();
         this.acks = new PubAcks(
                 queue.stream().name(), queue.stream().group().options().domain());

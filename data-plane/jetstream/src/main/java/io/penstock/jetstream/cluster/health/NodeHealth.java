@@ -1,0 +1,144 @@
+package io.penstock.jetstream.cluster.health;
+
+import io.penstock.consensus.Fitness;
+import io.penstock.consensus.RaftEngine;
+import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.host.GroupRegistry;
+import io.penstock.jetstream.host.HostedGroup;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Exchanges health reports with the other nodes and acts on them. One thread calls {@link #step}; any may ask. */
+public final class NodeHealth {
+    /** How often {@link #step} is to be called. */
+    public static final long STEP_MILLIS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
+    private static final String CHANNEL = "health";
+    private static final long REPORT_MILLIS = 1_000;
+    private static final Duration REPORT_LIFE = Duration.ofSeconds(3);
+
+    /** Once any node waits so long, all probe and report at every step, to learn whether only that one does. */
+    private static final long SUSPECT_MILLIS = 200;
+
+    private final PeerLinks links;
+    private final RaftEngine raft;
+    private final GroupRegistry groups;
+    private final Diagnosis diagnosis = new Diagnosis();
+    private final Map<String, Diagnosis.Heard> peers = new ConcurrentHashMap<>();
+    private volatile HealthReport own = HealthReport.WELL;
+    private volatile Map<String, Ailment> avoided = Map.of();
+    private volatile boolean loopStuck;
+    private volatile long now;
+    private long reportedAt;
+
+    public NodeHealth(PeerLinks links, RaftEngine raft, GroupRegistry groups) {
+        this.links = links;
+        this.raft = raft;
+        this.groups = groups;
+        links.serve(CHANNEL, request -> {
+            peers.put(request.peer(), new Diagnosis.Heard(HealthReport.decode(request.payload()), now));
+            request.replyUrgent(new byte[0]);
+        });
+    }
+
+    /**
+     * @param millis the time for which this process has been watched, without its pauses
+     * @return whether the disk is to be probed now
+     */
+    public boolean step(long millis, Vitals vitals) {
+        now = millis;
+        peers.values().removeIf(peer -> millis - peer.at() > REPORT_LIFE.toMillis());
+        Diagnosis.Verdict verdict = diagnosis.judge(millis, vitals, peers);
+        HealthReport before = own;
+        own = verdict.report();
+        loopStuck = vitals.loopMillis() >= Diagnosis.HANG_MILLIS;
+        avoided = findAvoided();
+        boolean due = millis - reportedAt >= REPORT_MILLIS
+                || own.waitMillis() >= SUSPECT_MILLIS
+                || peers.values().stream().anyMatch(peer -> peer.report().waitMillis() >= SUSPECT_MILLIS);
+        if (due) {
+            reportedAt = millis;
+            report();
+        }
+        giveWay(verdict.responsive());
+        logChange(before);
+        return due;
+    }
+
+    private Map<String, Ailment> findAvoided() {
+        Map<String, Ailment> nodes = new TreeMap<>();
+        peers.forEach((name, peer) -> {
+            if (peer.report().avoided()) {
+                nodes.put(name, peer.report().ailment());
+            }
+        });
+        if (own.avoided()) {
+            nodes.put(links.self(), own.ailment());
+        }
+        return Collections.unmodifiableMap(nodes);
+    }
+
+    private void report() {
+        byte[] report = own.encode();
+        for (String peer : links.peers()) {
+            if (ClusterFeature.HEALTH_REPORTS.isSupportedBy(links.version(peer))) {
+                var _ = links.requestUrgent(peer, CHANNEL, report, REPORT_LIFE);
+            }
+        }
+    }
+
+    private void giveWay(Set<String> responsive) {
+        Ailment ailment = own.ailment();
+        Set<String> left = raft.heed(new Fitness(
+                ailment.isHang() ? ailment.cause() : "", ailment == Ailment.WRITES_HANG, responsive, avoided.keySet()));
+        for (HostedGroup group : groups.replicas()) {
+            if (left.contains(group.name())) {
+                group.context().withdrawal().set(true);
+            } else if (!group.leading() || group.log().holdsLease()) {
+                // A loop that has just woken must first learn that it no longer leads.
+                group.context().withdrawal().set(false);
+            }
+        }
+    }
+
+    private void logChange(HealthReport before) {
+        if (own.ailment() != before.ailment() && own.ailment() != Ailment.NONE) {
+            LOG.warn("this node is sick: {}", own.ailment().cause());
+        } else if (own.ailment() != before.ailment()) {
+            LOG.info("this node is well again");
+        } else if (before.avoided() && !own.avoided()) {
+            LOG.info("this node may lead again");
+        }
+    }
+
+    /** What ails this node now, whether or not the others are better off. */
+    public Ailment ailment() {
+        return own.ailment();
+    }
+
+    /** Whether a question to this node's loops would get no answer. */
+    public boolean isLoopStuck() {
+        return loopStuck;
+    }
+
+    /** The nodes that should get no leaders and no new streams. One that is recovering has {@link Ailment#NONE}. */
+    public Map<String, Ailment> avoided() {
+        return avoided;
+    }
+
+    public boolean avoids(String node) {
+        return avoided.containsKey(node);
+    }
+
+    public boolean avoidsSelf() {
+        return own.avoided();
+    }
+}
