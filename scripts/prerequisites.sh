@@ -268,7 +268,8 @@ suite_tools() {
     e2e | shots) echo chromium python git kcat mosquitto terraform ;;
     applications) echo chromium python ;;
     recovery) echo chromium python pg_dump ;;
-    regions | workers | deploy*) echo chromium python git ;;
+    regions) echo chromium python git terraform ;;
+    workers | deploy*) echo chromium python git ;;
   esac
 }
 

@@ -113,7 +113,14 @@ acceptance() {
 }
 
 # They wait for processes most of the time: two classes at a time.
-suite_wire() { short_lived_nodes; tagged_tests wire -DforkCount=2 -Dtest.excluded.tags=faults; }
+# A part names the classes that it leaves out, so one that only inherits its tag still runs.
+suite_wire() {
+  local classes others
+  short_lived_nodes
+  classes=$(test_sources -F '@Tag("wire")' | sed 's,.*/,,')
+  others=$(grep -vxFf <(lines_of_part wire <<<"$classes") <<<"$classes" | sed 's,^,**/,' | paste -sd, -) || true
+  tagged_tests wire -DforkCount=2 -Dtest.excluded.tags=faults ${others:+"-Dsurefire.excludes=**/*\$*,$others"}
+}
 
 suite_wire-core() {
   short_lived_nodes
@@ -181,7 +188,7 @@ suite_journey() {
 
 suite_e2e() {
   install_go_tools; install_nsc; install_browser; install_clients; short_lived_nodes; install_terraform; build_provider
-  (cd "$ROOT/tests/e2e" && npx playwright test --project=journeys)
+  (cd "$ROOT/tests/e2e" && npx playwright test --project=journeys --shard="$(suite_part e2e)")
 }
 
 suite_recovery() {
@@ -191,8 +198,10 @@ suite_recovery() {
 }
 
 suite_regions() {
-  install_go_tools; install_browser; install_clients; build_all
-  (short_lived_nodes && tagged_tests regions -Dtest.excluded.tags=)
+  . "$ROOT/tests/deploy/upgrade.sh"
+  install_go_tools; install_browser; install_clients; build_all; short_lived_nodes
+  if is_built "$PREVIOUS_RELEASE" data-plane/server || has_commit "$PREVIOUS_RELEASE"; then build_release "$PREVIOUS_RELEASE" data-plane/server; fi
+  tagged_tests regions -Dtest.excluded.tags= -Dpenstock.previous.server="$(release_server "$PREVIOUS_RELEASE")"
   (cd "$ROOT/tests/e2e" && npm run regions)
 }
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: reads scripts/tiers.txt and chooses the suites of a run.
 
-SHARDS=4
+SHARDS=8
 
 # Prints the rows of a section of the table, without spaces around the cells. $1: the section.
 table_rows() {
@@ -12,7 +12,18 @@ table_rows() {
 suite_cell() { table_rows suites | awk -F'|' -v name="${1%%:*}" -v column="$2" '$1 == name { print $column }'; }
 
 # $1: a pattern for the tiers, such as 'default|1'.
-tier_suites() { table_rows suites | awk -F'|' -v tiers="^($1)\$" '$2 ~ tiers { print $1 }'; }
+tier_suites() { table_rows suites | awk -F'|' -v tiers="(^| )($1)( |\$)" '$2 ~ tiers { print $1 }'; }
+
+# The tier in which a suite runs now: the shard of this run, or else its first. $1: the suite.
+running_tier() { echo "${RUNNING_SHARD:-$(suite_cell "$1" 2 | cut -d' ' -f1)}"; }
+
+# Prints which part of a suite this run takes, such as 2/3. Outside a shard it is 1/1. $1: the suite.
+suite_part() {
+  suite_cell "$1" 2 | awk -v shard="${RUNNING_SHARD:-}" '{ part = "1/1"; for (i = 1; i <= NF; i++) if ($i == shard) part = i "/" NF; print part }'
+}
+
+# Keeps this run's part of the lines on standard input. $1: the suite.
+lines_of_part() { LC_ALL=C sort -u | awk -v part="$(suite_part "$1")" 'BEGIN { split(part, p, "/") } (NR - 1) % p[2] + 1 == p[1]'; }
 
 # Prints the values of a suite's selectors of one kind, separated by commas. $1: the suite; $2: the kind, such as tag.
 suite_selectors() { suite_cell "$1" 4 | tr ' ' '\n' | sed -n "s/^$2://p" | paste -sd, -; }

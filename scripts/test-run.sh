@@ -13,7 +13,7 @@ test_help() {
   cat <<'HELP'
 Usage: ./penstock test                  the default tier: every module, and four journeys on a real stack
        ./penstock test changed [REF]    what the changes since REF select; by default since the upstream branch or main
-       ./penstock test shard [1|2|3|4]  a quarter of the other suites; CI runs one after the default tier
+       ./penstock test shard [1-8]      a part of the other suites; CI runs one after the default tier
        ./penstock test all              everything; deploy needs root
        ./penstock test SUITE ...        these suites; deploy:NAME is the part tests/deploy/NAME.sh
 
@@ -25,7 +25,7 @@ The commit chooses the seed and the shard; TEST_SEED and TEST_SHARD set them. On
 A suite or test that lacks a tool or a right is left out and named in the last line. With CI=true it fails the run.
 
 HELP
-  table_rows suites | awk -F'|' '{ printf "  %-16s %-8s %s\n", $1, ($2 ~ /^[0-9]/ ? "shard " $2 : $2), $5 }'
+  table_rows suites | awk -F'|' '{ printf "  %-16s %-12s %s\n", $1, ($2 ~ /^[0-9]/ ? "shard " $2 : $2), $5 }'
   table_rows groups | awk -F'|' '{ printf "  %-16s %-8s %s\n", $1, "group", $2 }'
 }
 
@@ -72,7 +72,7 @@ can_start() {
   local suite
   [ "${#RUNNING[@]}" -lt "$LANES" ] || return 1
   for suite in "${!RUNNING[@]}" ${2:+"$2"}; do
-    [[ $suite = compile || $(suite_cell "$suite" 2) = "$(suite_cell "$1" 2)" ]] || return 1
+    [[ $suite = compile || $(running_tier "$suite") = "$(running_tier "$1")" ]] || return 1
     [[ ! -v RUNNING[$suite] || $(suite_cell "$suite" 3) != alone ]] || return 1
   done
   case $(suite_cell "$1" 3) in
@@ -182,10 +182,10 @@ run_tests() {
   [ -z "$from" ] || suites=$(suites_from "$from" $suites)
   [ -n "$suites" ] || { say "Nothing has changed, so there is nothing to test." && return; }
   [ -z "$list" ] || { echo "$suites" && return; }
-  export TEST_SAMPLE=1
+  export TEST_SAMPLE=1 RUNNING_SHARD=
   case ${words[0]:-} in
     '') TEST_SAMPLE=$SAMPLE && say "Default tier, seed $TEST_SEED." ;;
-    shard) say "Shard $TEST_SHARD of $SHARDS, seed $TEST_SEED." ;;
+    shard) RUNNING_SHARD=$TEST_SHARD && say "Shard $TEST_SHARD of $SHARDS, seed $TEST_SEED." ;;
     *) say "Seed $TEST_SEED." ;;
   esac
   LOGS=$ROOT/target/test-logs

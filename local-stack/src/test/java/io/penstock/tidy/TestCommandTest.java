@@ -75,7 +75,7 @@ class TestCommandTest {
         assertThat(ran()).isNotEmpty().allMatch(line -> line.contains("seed=42") && !line.endsWith("sample=1"));
 
         Files.delete(root.resolve("ran"));
-        assertThat(run("export TEST_SAMPLE=16; run_tests shard 3", 0)).startsWith("Shard 3 of 4, seed 0.");
+        assertThat(run("export TEST_SAMPLE=16; run_tests shard 6", 0)).startsWith("Shard 6 of 8, seed 0.");
         assertThat(ran()).contains("compile seed=0 sample=1", "generated seed=0 sample=1");
     }
 
@@ -95,7 +95,7 @@ class TestCommandTest {
         run("for name in " + released + "; do test -n \"$(resolve_suites $name)\"; done", 0);
         assertThat(run("run_tests wrie", 2)).contains("there is no suite \"wrie\"");
         assertThat(run("run_tests ''", 2)).contains("is empty");
-        assertThat(run("run_tests shard 5", 2)).contains("from 1 to 4");
+        assertThat(run("run_tests shard 9", 2)).contains("from 1 to 8");
     }
 
     @Test
@@ -105,8 +105,23 @@ class TestCommandTest {
                 . "$ROOT/scripts/suites.sh"
                 for suite in $(tier_suites '.*'); do declare -F "suite_$suite" || die "no function for $suite"; done
                 resolve_suites $(table_rows paths | cut -d'|' -f2)
-                [ "$(tier_suites 'default|[1-4]|extra')" = "$(tier_suites '.*')" ]
+                [ "$(tier_suites 'default|[1-8]|extra')" = "$(tier_suites '.*')" ]
                 """, 0);
+    }
+
+    @Test
+    void theShardsOfASuiteShareItsTests() throws Exception {
+        assertThat(run("for RUNNING_SHARD in 1 2 3 ''; do seq 4 | lines_of_part e2e | paste -sd, -; done", 0)
+                        .lines())
+                .containsExactly("1,4", "2", "3", "1,2,3,4");
+        assertThat(run("run_tests shard 5 --list", 0).lines()).containsExactly("wire", "chaos");
+    }
+
+    @Test
+    void regionsRunsInAShardAndAfterAChangeOfTheBroker() throws Exception {
+        assertThat(run("run_tests shard 8 --list", 0).lines()).contains("regions");
+        assertThat(run("echo data-plane/jetstream/A.java | suites_for_paths", 0).lines())
+                .contains("regions");
     }
 
     @Test

@@ -236,7 +236,9 @@ class RegionsWireTest {
                 inWest.require("STREAM.INFO." + origin, "").at("/state/last_seq"));
         inEast.require("STREAM.PROMOTE." + mirror, "");
         inWest.await("STREAM.INFO." + origin, "/cluster/name", "east");
-        inWest.require("STREAM.DELETE." + origin, "");
+        String delete = "$JS.region-west.API.STREAM.DELETE." + origin;
+        JsonNode deleted = inWest.request(delete, null, "", TestingClient.PATIENCE);
+        assertThat(deleted.path("success").asBoolean()).as("%s", deleted).isTrue();
         awaitRegions();
     }
 
