@@ -22,7 +22,7 @@ import (
 func All() []func() action.Action {
 	var out []func() action.Action
 	for _, each := range []*call{rotateCredential(), rotateSigningKey(), purgeStream(), pauseConsumer(), resumeConsumer(), restore(),
-		redriveDeadLetters(), acceptStreamOffer(), mirrorStream(), promoteMirror()} {
+		redriveDeadLetters(), acceptStreamOffer(), mirrorStream(), promoteMirror(), failBack()} {
 		out = append(out, func() action.Action { return &invocation{call: each} })
 	}
 	return append(out, snapshotStream, restoreSnapshot)
@@ -92,7 +92,11 @@ func (i *invocation) Invoke(ctx context.Context, req action.InvokeRequest, resp 
 	}
 	answer, err := i.env.Client.Do(ctx, api.Call{Method: http.MethodPost, Path: path, Body: body, Key: engine.RandomKey()})
 	if err == nil && answer.Status == http.StatusAccepted {
-		err = engine.AwaitOperation(ctx, i.env, answer.Body)
+		operation, nested := answer.Body["operation"].(api.Object)
+		if !nested {
+			operation = answer.Body
+		}
+		err = engine.AwaitOperation(ctx, i.env, operation)
 	}
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot run "+i.call.name, err.Error())

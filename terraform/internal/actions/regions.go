@@ -46,13 +46,14 @@ func promoteMirror() *call {
 			"account":  ofAccount(),
 			"stream":   text(true, "Name of the mirror."),
 			"subjects": schema.ListAttribute{Optional: true, ElementType: types.StringType, MarkdownDescription: "Its subjects from now on; default: those of the origin."},
+			"planned":  schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the action fails, and the origin goes on."},
 		},
 		request: func(config kind.Values) (string, api.Object, error) {
 			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/promote", config)
 			if err != nil {
 				return "", nil, err
 			}
-			body, err := fields(config, kind.Attr{Name: "subjects", Type: kind.List})
+			body, err := fields(config, kind.Attr{Name: "subjects", Type: kind.List}, kind.Attr{Name: "planned", Type: kind.Bool})
 			return path, body, err
 		},
 		report: func(answer api.Object) string {
@@ -66,6 +67,31 @@ func promoteMirror() *call {
 		warn: func(answer api.Object) string {
 			origin, _ := answer["origin"].(api.Object)
 			return api.Text(origin, "warning")
+		},
+	}
+}
+
+func failBack() *call {
+	return &call{
+		name: "fail_back",
+		doc: "Brings the work back to a stream that a failover has superseded, and waits until it serves again. " +
+			"The stream is replaced with a copy of the live one. Messages that only it has are kept in a side stream, which a warning names.",
+		attrs: map[string]schema.Attribute{
+			"account": ofAccount(),
+			"stream":  text(true, "Name of the superseded stream, or the `stream_name` of a bucket."),
+		},
+		request: func(config kind.Values) (string, api.Object, error) {
+			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/fail-back", config)
+			return path, api.Object{}, err
+		},
+		report: func(answer api.Object) string {
+			return fmt.Sprintf("Failed back; %s is superseded now.", api.Text(answer, "live_stream"))
+		},
+		warn: func(answer api.Object) string {
+			if side := api.Text(answer, "side_stream"); side != "" {
+				return fmt.Sprintf("Stream %s keeps the messages from sequence %s on, which the failover may have left behind.", side, api.Text(answer, "kept_from_seq"))
+			}
+			return ""
 		},
 	}
 }

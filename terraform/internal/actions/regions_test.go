@@ -14,8 +14,8 @@ func TestMirrorAndPromoteCallOperationsOfTheDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := kind.Values{"account": "a", "stream": "S", "region": "west", "failover": true, "subjects": []any{"s.>"}}
-	for each, want := range map[*call]api.Object{mirrorStream(): {"region": "west", "failover": true}, promoteMirror(): {"subjects": []any{"s.>"}}} {
+	config := kind.Values{"account": "a", "stream": "S", "region": "west", "failover": true, "planned": true, "subjects": []any{"s.>"}}
+	for each, want := range map[*call]api.Object{mirrorStream(): {"region": "west", "failover": true}, promoteMirror(): {"subjects": []any{"s.>"}, "planned": true}, failBack(): {}} {
 		path, body, err := each.request(config)
 		if err != nil || !doc.Has("POST", path) || !reflect.DeepEqual(body, want) {
 			t.Errorf("%s: POST %s %v: %v", each.name, path, body, err)

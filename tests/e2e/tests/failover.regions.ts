@@ -208,7 +208,7 @@ test('streams are made in a region that no client of the account has used', asyn
   }
 });
 
-test('Terraform opens an account to both regions, mirrors a stream and promotes the mirror', () => {
+test('Terraform opens an account to both regions, mirrors a stream, promotes the mirror and fails back', () => {
   const folder = test.info().outputPath('terraform');
   mkdirSync(folder, { recursive: true });
   writeFileSync(
@@ -251,6 +251,12 @@ test('Terraform opens an account to both regions, mirrors a stream and promotes 
         account = penstock_account.a.id
         stream  = "ORDERS_WEST"
       }
+    }
+    action "penstock_fail_back" "b" {
+      config {
+        account = penstock_account.a.id
+        stream  = penstock_stream.s.name
+      }
     }`,
   );
   const apply = (...more: string[]) =>
@@ -262,6 +268,8 @@ test('Terraform opens an account to both regions, mirrors a stream and promotes 
 
   expect(apply('-invoke=action.penstock_mirror_stream.m')).toContain('Made the mirror ORDERS_WEST in west.');
   expect(apply('-invoke=action.penstock_promote_mirror.p')).toContain('Promoted ORDERS_WEST');
+  expect(apply()).toContain('0 added, 0 changed, 0 destroyed');
+  expect(apply('-invoke=action.penstock_fail_back.b')).toContain('Failed back; ORDERS_WEST is superseded');
   expect(apply()).toContain('0 added, 0 changed, 0 destroyed');
 });
 

@@ -207,7 +207,8 @@ test('publishers, workers and a watcher go on when their region is lost and the 
   region('kill', 'east');
   await until('/streams', { missing_regions: ['east'] });
   for (const app of applications) {
-    const copied = await lastSeq(`${app.stream}_WEST`);
+    const origin = await get<{ mirror_last_seq: string }>(`/streams/${app.stream}_WEST/origin`);
+    const copied = Number(origin.mirror_last_seq);
     for (const message of app.stored) if (message.seq > copied) leftBehind.add(message);
   }
 

@@ -2237,6 +2237,26 @@ export interface paths {
         patch: operations["updateStream"];
         trace?: never;
     };
+    "/v1/accounts/{account}/streams/{stream}/actions/fail-back": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Bring the work back to a superseded stream
+         * @description Copies the messages that only the superseded stream has to a side stream, replaces the superseded stream with a failover mirror of the live one, and makes a planned promotion once that has caught up. The operation shows the progress. Deleting the side stream or the mirror meanwhile ends it.
+         */
+        post: operations["failBackStream"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/actions/mirror": {
         parameters: {
             query?: never;
@@ -7531,6 +7551,17 @@ export interface components {
             api: string;
             deliver?: string;
         };
+        /** @description What failing back does. */
+        Failback: {
+            /** @description The stream that serves the name now. */
+            live_stream: string;
+            /** @description The new stream that keeps the messages that only the superseded stream has. Null when there are none. */
+            side_stream: string | null;
+            /** @description The sequence from which it keeps them. */
+            kept_from_seq: string | null;
+            /** @description Null in a dry run. */
+            operation: components["schemas"]["Operation"] | null;
+        };
         FieldChange: {
             field: string;
             /** @description Any JSON value; null when unset. */
@@ -8730,15 +8761,19 @@ export interface components {
              */
             max_age?: string;
         };
-        /** @description How a failover mirror copies the consumers of its origin. Other streams have none. */
+        /** @description How a failover mirror follows its origin. Other streams have none. */
         MirrorFailover: {
             /** @description How many consumers it has copied. */
             consumers: number;
             /**
              * Format: date-time
-             * @description When its present leader last copied all positions.
+             * @description When the origin last had the state that a promotion would give.
              */
             copied_at: string | null;
+            /** @description How long ago that was. Null before the first copy. */
+            age_seconds?: number | null;
+            /** @description Whether it copies all state of its origin, which a `planned` promotion needs. False until both regions run 0.5.0. */
+            exact?: boolean;
             /** @description Why it cannot copy now. */
             error: string | null;
             /** @description Up to 16 consumers that could not be copied. */
@@ -8763,6 +8798,12 @@ export interface components {
              * @example 72h
              */
             last_contact: string | null;
+            /**
+             * Format: duration-go
+             * @description For a failover mirror: how old the state is that a promotion gives or gave. Null when that is not known, and after a promotion that got the origin's final state.
+             * @example 72h
+             */
+            state_age: string | null;
             /** @description What stays behind in the origin, in words; null for nothing. */
             warning: string | null;
         };
@@ -9832,6 +9873,8 @@ export interface components {
         PromotionRequest: {
             /** @description Default: those of the origin. */
             subjects?: string[];
+            /** @description With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. Default: false. */
+            planned?: boolean;
         };
         ProratedAllowance: {
             meter: components["schemas"]["Meter"];
@@ -11393,6 +11436,11 @@ export interface components {
         StreamInRegion: {
             region: string;
             stream: string;
+            /**
+             * @description Only while the promotion is under way. Once it is `decided`, the origin stays stopped.
+             * @enum {string}
+             */
+            pending?: "claimed" | "decided";
         };
         /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
         StreamName: string;
@@ -17860,6 +17908,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Stream"] | components["schemas"]["StreamDryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    failBackStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Failback"];
+                };
+            };
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Failback"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -20,7 +20,12 @@ export function RegionNotes({ stream }: { stream: Stream }): React.ReactElement 
           <StreamLinks account={account} names={overlaps.map((other) => other.stream)} />
         </Note>
       ) : null}
-      {stream.superseded_by ? (
+      {stream.superseded_by?.pending ? (
+        <Note tone="watch" title={`Handing over to a mirror in ${stream.superseded_by.region}.`}>
+          No messages are taken until that mirror is promoted:
+          <StreamLinks account={account} names={[stream.superseded_by.stream]} />
+        </Note>
+      ) : stream.superseded_by ? (
         <Note
           tone="held"
           title={`Superseded: a promoted mirror in ${stream.superseded_by.region} has taken over its subjects.`}

@@ -9,6 +9,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { Section } from '../ui/Page';
 import { useEnableFailover, useOpenRegions } from './api';
 import { CopyFailures } from './CopiedConsumers';
+import { FailBackButton, FailBackProgress } from './FailBack';
 import { MirrorDialog } from './MirrorDialog';
 import { StreamLinks } from './RegionOverview';
 
@@ -38,7 +39,12 @@ function Mirrors({ stream, others }: { stream: Stream; others: readonly string[]
   const wayBack = complete && first === stream.former_names?.[0] && !list.data.some(({ name }) => name === first);
   const plainMirror =
     !stream.failover && !stream.mirror?.external && elsewhere.some(({ name }) => name === stream.mirror?.name);
-  const button = (
+  const replaced = list?.data.some(
+    ({ name, former_names: names }) => name === stream.superseded_by?.stream && names?.includes(stream.name),
+  );
+  const button = replaced ? (
+    <FailBackButton stream={stream} />
+  ) : (
     <Button blocked={denied ?? whyNoMirror(stream)} onClick={() => setAsked(true)}>
       {stream.mirror ? 'Turn on failover' : 'Mirror to another region'}
     </Button>
@@ -46,6 +52,7 @@ function Mirrors({ stream, others }: { stream: Stream; others: readonly string[]
   const close = (): void => setAsked(false);
   return (
     <Section title="Region" end={!stream.mirror || plainMirror ? button : null}>
+      {replaced || stream.failover ? <FailBackProgress stream={stream} /> : null}
       <CopyFailures mirror={stream} />
       <dl className="pairs">
         <dt>Stored in</dt>
@@ -82,8 +89,14 @@ function Copying({ failover }: { failover: Stream['failover'] }): React.ReactNod
   if (!failover) return 'off: only messages are copied';
   return (
     <>
-      {plural(failover.consumers, 'consumer')} copied {failover.copied_at ? <Ago time={failover.copied_at} /> : null}
-      {failover.error ? <div className="small ink2 break">Not copying now: {failover.error}</div> : null}
+      {failover.copied_at ? (
+        <>
+          messages and {plural(failover.consumers, 'consumer')} copied <Ago time={failover.copied_at} />
+        </>
+      ) : (
+        'the first copy is not finished'
+      )}
+      {failover.error ? <div className="small ink2 break">Not ready: {failover.error}</div> : null}
     </>
   );
 }

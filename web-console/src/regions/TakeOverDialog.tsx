@@ -8,6 +8,7 @@ import { DangerDialog, type ImpactRow } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Field } from '../ui/Field';
+import { CheckField } from '../ui/FormFields';
 import { Note } from '../ui/states';
 import { type MirrorOrigin, useMirrorOrigin, useTakeOver } from './api';
 import { CopiedConsumers } from './CopiedConsumers';
@@ -19,7 +20,7 @@ const TITLES: Record<MirrorOrigin['state'], string> = {
 };
 
 const WITH_FAILOVER =
-  'It takes over the origin’s name, subjects, sources, consumers with their dead-letter settings, schema bindings, snapshot schedule, connectors and alert rules. Work of the last seconds may be delivered again.';
+  'It takes over the origin’s name, subjects, sources, consumers with their dead-letter settings, schema bindings, snapshot schedule, connectors and alert rules.';
 const WITHOUT_FAILOVER =
   'It takes over the origin’s subjects and schema bindings. Failover is off, so the name, consumers, snapshot schedule, connectors and alert rules stay with the origin.';
 
@@ -30,6 +31,7 @@ function impactOf(origin: MirrorOrigin | undefined): ImpactRow[] {
     { what: `Origin ${origin.name}`, figure: origin.state, more: origin.region ? `in ${origin.region}` : null },
     { what: 'Messages behind', figure: unreachable ? `${count(origin.lag)} or more` : count(origin.lag) },
     { what: 'Copied up to sequence', figure: count(origin.mirror_last_seq) },
+    ...(origin.state_age ? [{ what: 'Age of the copied state', figure: origin.state_age }] : []),
   ];
 }
 
@@ -38,6 +40,9 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
   const [subjects, setSubjects] = useState<string[]>([]);
   const origin = useMirrorOrigin(mirror);
   const takeOver = useTakeOver(mirror);
+  const [anyway, setAnyway] = useState(false);
+  const canPlan =
+    mirror.failover?.exact === true && !origin.error && (origin.data?.state ?? 'reachable') === 'reachable';
   return (
     <DangerDialog
       opened
@@ -47,7 +52,7 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
       impact={impactOf(origin.data)}
       consequence={`${mirror.failover ? WITH_FAILOVER : WITHOUT_FAILOVER} The origin keeps its messages and takes no more. A promotion cannot be undone.`}
       onConfirm={async () => {
-        const left = (await takeOver.mutateAsync(subjects)).origin;
+        const left = (await takeOver.mutateAsync({ subjects, planned: canPlan && !anyway })).origin;
         const behind = left?.state === 'reachable' ? left.warning : null;
         noteDone([`Mirror ${mirror.name} promoted.`, behind].filter(Boolean).join(' '));
       }}
@@ -73,6 +78,14 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
           <SubjectInput id={id} describedBy={described} subjects={subjects} wrong={false} onChange={setSubjects} />
         )}
       </Field>
+      {canPlan ? (
+        <CheckField
+          text="Promote even if the mirror cannot catch up"
+          help="Otherwise the promotion is aborted, and the origin goes on."
+          checked={anyway}
+          onChange={setAnyway}
+        />
+      ) : null}
     </DangerDialog>
   );
 }

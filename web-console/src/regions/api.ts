@@ -89,13 +89,35 @@ export function useMirrorOrigin(mirror: Stream) {
 export function useTakeOver(mirror: Stream) {
   return useWrite({
     changes: STREAMS,
-    send: async (subjects: string[], header) =>
+    send: async ({ subjects, planned }: { subjects: string[]; planned: boolean }, header) =>
       body(
         await api.POST(`${MIRROR_PATH}/actions/promote`, {
           params: { path: mirrorPathOf(mirror), header },
-          body: subjects.length ? { subjects } : {},
+          body: { ...(subjects.length ? { subjects } : {}), ...(planned ? { planned } : {}) },
         }),
       ),
+  });
+}
+
+/** What failing back would do, from a dry run. */
+export function useFailbackPlan(stream: Stream) {
+  return useQuery({
+    queryKey: ['failback-plan', stream.account_id, stream.name],
+    queryFn: async () =>
+      body(
+        await api.POST(`${STREAM_PATH}/actions/fail-back`, {
+          params: { path: pathOf(stream), query: { dry_run: true } },
+        }),
+      ),
+    gcTime: 0,
+  });
+}
+
+export function useFailBack(stream: Stream) {
+  return useWrite({
+    changes: [...STREAMS, 'operations'],
+    send: (_: undefined, header) =>
+      api.POST(`${STREAM_PATH}/actions/fail-back`, { params: { path: pathOf(stream), header } }),
   });
 }
 

@@ -36,6 +36,7 @@ StreamInRegion:
   properties:
     region: {type: string}
     stream: {type: string}
+    pending: {type: string, enum: [claimed, decided], description: 'Only while the promotion is under way. Once it is `decided`, the origin stays stopped.'}
 
 StreamConflict:
   type: object
@@ -209,11 +210,13 @@ Stream:
 
 MirrorFailover:
   type: object
-  description: How a failover mirror copies the consumers of its origin. Other streams have none.
+  description: How a failover mirror follows its origin. Other streams have none.
   required: [consumers, copied_at, error, failed]
   properties:
     consumers: {type: integer, description: How many consumers it has copied.}
-    copied_at: {type: [string, 'null'], format: date-time, description: When its present leader last copied all positions.}
+    copied_at: {type: [string, 'null'], format: date-time, description: When the origin last had the state that a promotion would give.}
+    age_seconds: {type: [number, 'null'], description: How long ago that was. Null before the first copy.}
+    exact: {type: boolean, description: 'Whether it copies all state of its origin, which a `planned` promotion needs. False until both regions run 0.5.0.'}
     error: {type: [string, 'null'], description: Why it cannot copy now.}
     failed:
       type: array

@@ -45,6 +45,7 @@ class OperationMatrixTest extends ApiTest {
             "restoreKvBucket",
             "restoreObjectBucket",
             "createRegionMirror",
+            "failBackStream",
             "promoteMirror");
 
     /** Fields of bodies that hold ids. A new one needs a row here. */

@@ -34,6 +34,13 @@ class RegionApiTest extends ApiTest {
         assertThat(opened.text("invalid_parameters.0.field")).isEqualTo("regions");
         Answer mirrored = tenant.api().post(streams + "/S/actions/mirror", Map.of("region", "west"));
         assertThat(mirrored.text("invalid_parameters.0.field")).isEqualTo("region");
+        assertThat(tenant.api().post(streams + "/S/actions/fail-back", Map.of()).text("detail"))
+                .contains("not superseded");
+        assertThat(Tenant.signedUp(base, "stranger")
+                        .api()
+                        .post(streams + "/S/actions/fail-back", Map.of())
+                        .code())
+                .isEqualTo("not_found");
         assertThat(tenant.api().post(streams + "/S/actions/promote", Map.of()).code())
                 .isEqualTo("state_conflict");
     }

@@ -2,6 +2,7 @@ package io.penstock.controlplane.activity.sample;
 
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.controlplane.activity.sample.Health.State;
+import io.penstock.controlplane.clients.broker.BrokerTimes;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.BrokerTimes;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import java.time.Instant;
 import java.util.HashMap;
@@ -9,7 +10,7 @@ import java.util.Map;
 /**
  * The cumulative counters of a stream or consumer.
  *
- * @param messages a stream's last sequence less those that its promotion skipped, or a consumer's deliveries
+ * @param messages a stream's last sequence less those that promotions skipped, or a consumer's deliveries
  * @param countedSince when the leader began to count acks and redeliveries; null when they were not read
  * @param figures by {@link StatusFigure}; null in a snapshot of an earlier release
  */
@@ -21,14 +22,12 @@ public record Counters(
         Map<String, Counters> all = new HashMap<>();
         for (StreamSample stream : sample.streams()) {
             if (stream.hasState()) {
-                long skipped = FailoverMetadata.skipped(stream.info().config())
-                        .map(FailoverMetadata.Skipped::count)
-                        .orElse(0L);
+                long skipped = FailoverMetadata.skippedBetween(
+                        stream.info().config(), 1, stream.info().lastSeq());
                 long last = Math.max(0, stream.info().lastSeq() - skipped);
                 all.put(
                         stream.name(),
-                        new Counters(
-                                instant(stream.info().created()), last, null, 0, 0, StatusFigure.of(stream.status())));
+                        new Counters(instant(stream.info().created()), last, null, 0, 0, StatusFigure.of(stream)));
             }
             for (ConsumerSample consumer : stream.consumers()) {
                 JsonNode status = consumer.status();

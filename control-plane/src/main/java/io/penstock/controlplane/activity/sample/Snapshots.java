@@ -1,6 +1,7 @@
 package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.BrokerTimes;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;

@@ -11,6 +11,8 @@ public enum StatusFigure {
     REFUSED("/refused_without_reply"),
     MIRROR_LAG("/mirror/lag"),
     MIRROR_LAG_NANOS("/mirror/lag_time"),
+    /** Comes from the stream's info. */
+    FAILOVER_AGE_NANOS(null),
     DEAD_LETTERS("/dead_letters/stored"),
     DEAD_LETTERS_WAITING("/dead_letters/waiting");
 
@@ -24,10 +26,16 @@ public enum StatusFigure {
     static Map<String, Long> of(JsonNode status) {
         Map<String, Long> figures = new HashMap<>();
         for (StatusFigure figure : values()) {
-            if (status.at(figure.pointer).isNumber()) {
+            if (figure.pointer != null && status.at(figure.pointer).isNumber()) {
                 figures.put(figure.name(), status.at(figure.pointer).asLong());
             }
         }
+        return Map.copyOf(figures);
+    }
+
+    static Map<String, Long> of(StreamSample stream) {
+        Map<String, Long> figures = new HashMap<>(of(stream.status()));
+        stream.info().failoverAge().ifPresent(age -> figures.put(FAILOVER_AGE_NANOS.name(), age.toNanos()));
         return Map.copyOf(figures);
     }
 

@@ -2,10 +2,12 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.web.Names;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What a stream's metadata says about failovers. Pure. */
 public final class FailoverMetadata {
@@ -17,23 +19,52 @@ public final class FailoverMetadata {
 
     private static final String FORMER_NAMES = "penstock.former_names";
     private static final String SKIPPED = "penstock.skipped_sequences";
+    private static final String SKIPPED_EARLIER = "penstock.skipped_earlier";
+    private static final String STATE_AT = "penstock.promoted_state_at";
+    private static final String SUCCESSOR = "penstock.successor";
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
 
     /** The keys that the API hides, and that a copy of the stream must not inherit. */
-    public static final List<String> INTERNAL =
-            List.of(MetadataFlag.PROMOTION_KEY, FORMER_NAMES, SKIPPED, BUCKET_STREAM);
+    public static final List<String> INTERNAL = List.of(
+            MetadataFlag.PROMOTION_KEY, FORMER_NAMES, SKIPPED, SKIPPED_EARLIER, STATE_AT, SUCCESSOR, BUCKET_STREAM);
 
     private FailoverMetadata() {}
 
     /** The sequences that a promotion left unused, both ends included. */
-    public record Skipped(long first, long last) {
-        public long count() {
-            return last - first + 1;
-        }
-    }
+    public record Skipped(long first, long last) {}
 
     public static Optional<Skipped> skipped(JsonNode config) {
-        Matcher range = RANGE.matcher(config.path("metadata").path(SKIPPED).asText());
+        return range(config.path("metadata").path(SKIPPED).asText());
+    }
+
+    /** How many sequences from {@code first} to {@code last} this promotion and earlier ones left unused. */
+    public static long skippedBetween(JsonNode config, long first, long last) {
+        return Stream.of(SKIPPED, SKIPPED_EARLIER)
+                .flatMap(key ->
+                        Stream.of(config.path("metadata").path(key).asText().split(" ")))
+                .flatMap(text -> range(text).stream())
+                .mapToLong(range -> Math.max(0, Math.min(last, range.last) - Math.max(first, range.first) + 1))
+                .sum();
+    }
+
+    /** When the origin had the state that a promotion went on from. Empty if that was its final state, or is not known. */
+    public static Optional<Instant> promotedStateAt(JsonNode config) {
+        return BrokerTimes.of(config.path("metadata").path(STATE_AT));
+    }
+
+    /** Whether an origin has recorded that it hands over to this stream, and so has taken nothing since. */
+    public static boolean handedOverTo(JsonNode origin, String stream) {
+        return origin.path("metadata").path(SUCCESSOR).asText().endsWith("/" + stream);
+    }
+
+    /** How many promotions the stream's line has had. */
+    public static int promotions(JsonNode config) {
+        String value = config.path("metadata").path(MetadataFlag.PROMOTION_KEY).asText();
+        return value.matches(".+/[0-9]{1,9}") ? Integer.parseInt(value.substring(value.lastIndexOf('/') + 1)) : 0;
+    }
+
+    private static Optional<Skipped> range(String text) {
+        Matcher range = RANGE.matcher(text);
         return range.matches()
                 ? Optional.of(new Skipped(Long.parseLong(range.group(1)), Long.parseLong(range.group(2))))
                 : Optional.empty();

@@ -2,6 +2,8 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -153,6 +155,40 @@ public record StreamInfo(JsonNode json) {
 
     public boolean isSuperseded() {
         return json.hasNonNull("superseded_by");
+    }
+
+    /** Whether it has decided to hand over to a mirror that is not promoted yet. */
+    public boolean awaitsSuccessor() {
+        return "decided".equals(json.at("/superseded_by/pending").asText());
+    }
+
+    /** A missing node unless it is a failover mirror with a leader. */
+    public JsonNode failover() {
+        return json.path("failover");
+    }
+
+    /** Why this failover mirror is not a current and whole copy. */
+    public Optional<String> failoverError() {
+        long gap = failover().path("gap").asLong();
+        String lacking = "it lacks " + gap + " of its origin's earlier messages; create the mirror again to copy them";
+        return Optional.ofNullable(failover().path("error").asText(gap > 0 ? lacking : null));
+    }
+
+    /** How old the state is that promoting this failover mirror would give; empty before its first copy. */
+    public Optional<Duration> failoverAge() {
+        return BrokerTimes.of(failover().path("copied_at")).flatMap(this::since);
+    }
+
+    /** By the broker's clock, in whole milliseconds. */
+    public Optional<Duration> since(Instant time) {
+        return BrokerTimes.of(json.path("ts"))
+                .map(now -> Duration.ofMillis(
+                        Math.max(0, Duration.between(time, now).toMillis())));
+    }
+
+    /** How many sequences from its first to below this one have had a message. */
+    public long usedBelow(long sequence) {
+        return sequence - firstSeq() - FailoverMetadata.skippedBetween(config(), firstSeq(), sequence - 1);
     }
 
     public List<String> formerNames() {

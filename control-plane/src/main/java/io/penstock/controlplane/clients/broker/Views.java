@@ -62,7 +62,11 @@ public final class Views {
             ObjectNode shown = out.putObject("failover");
             shown.put("consumers", copying.path("consumers").asInt());
             shown.set("copied_at", time(copying.path("copied_at")));
-            shown.put("error", copying.path("error").textValue());
+            shown.put(
+                    "age_seconds",
+                    info.failoverAge().map(age -> age.toMillis() / 1000.0).orElse(null));
+            shown.put("exact", copying.path("takes_cuts").asBoolean());
+            shown.put("error", info.failoverError().orElse(null));
             copying.path("failed").forEach(shown.putArray("failed")::add);
         }
         out.put("deletion_protection", deletionProtection);

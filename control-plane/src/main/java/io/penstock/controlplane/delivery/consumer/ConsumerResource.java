@@ -21,6 +21,7 @@ import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
@@ -40,6 +41,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jboss.resteasy.reactive.RestResponse;
 import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
@@ -143,12 +145,28 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("include_status") boolean includeStatus) {
-        ConsumerInfo info = consumers.find(account, stream, consumer);
-        ObjectNode shown = Views.consumer(account, info);
-        if (includeStatus) {
-            diagnoses.addTo(account, List.of(shown), List.of(info));
+        // Autoscalers keep their address across a failover, so the lag is that of the stream that serves the name.
+        String live = includeStatus ? access.liveName(account, stream) : stream;
+        Optional<ConsumerInfo> working = live.equals(stream)
+                ? Optional.empty()
+                : JetStream.ifThere(() -> consumers.find(account, live, consumer));
+        ConsumerInfo info;
+        try {
+            info = consumers.find(account, stream, consumer);
+        } catch (ProblemException lostOrDeleted) {
+            info = working.orElseThrow(() -> lostOrDeleted);
+        }
+        ObjectNode shown = includeStatus ? diagnosed(account, info) : Views.consumer(account, info);
+        if (working.isPresent() && !working.get().equals(info)) {
+            shown.setAll(diagnosed(account, working.get()).retain("lag_messages", "lag_seconds"));
         }
         return ResponseBuilder.ok(shown).header("ETag", Views.etag(info)).build();
+    }
+
+    private ObjectNode diagnosed(String account, ConsumerInfo info) {
+        ObjectNode shown = Views.consumer(account, info);
+        diagnoses.addTo(account, List.of(shown), List.of(info));
+        return shown;
     }
 
     @GET

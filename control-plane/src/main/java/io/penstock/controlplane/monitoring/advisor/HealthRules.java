@@ -1,6 +1,5 @@
 package io.penstock.controlplane.monitoring.advisor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
@@ -68,23 +67,6 @@ final class HealthRules {
                     "If another replica fails, writes wait until this one has caught up.",
                     List.of(),
                     "The Cluster page shows its lag.");
-        }
-        failover(stream, target);
-    }
-
-    private void failover(StreamSample stream, Target target) {
-        JsonNode copies = stream.info().json().path("failover");
-        String error = copies.path("error").asText(copies.at("/failed/0/error").asText());
-        if (trends.lasts(new Trends.Counter("failover", target, ""), !error.isEmpty(), thresholds.outageAfter())
-                && !verdicts.has(FindingKind.ORIGIN_STALLED, target)) {
-            found(
-                    FindingKind.ORIGIN_STALLED,
-                    Severity.WARNING,
-                    target,
-                    "Consumers are not copied to the mirror",
-                    "After a failover they would be missing or out of date. The cause: " + error,
-                    List.of(),
-                    "Remove the cause. Copies count towards the account's limit of consumers.");
         }
     }
 

@@ -46,6 +46,7 @@ public record Review(List<Entry> entries, Memory memory) {
         new IncidentRules(facts, thresholds).check(verdicts);
         DurabilityRules durability = new DurabilityRules(facts);
         HealthRules health = new HealthRules(facts, thresholds, trends, verdicts);
+        FailoverRules failover = new FailoverRules(facts, thresholds, trends, verdicts);
         boolean complete = facts.sample().streamsComplete() && facts.mqtt().isPresent();
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
@@ -58,6 +59,7 @@ public record Review(List<Entry> entries, Memory memory) {
                 SchemaRules.check(stream, thresholds, trends, verdicts);
             }
             health.check(stream);
+            failover.check(stream);
             for (ConsumerSample consumer : stream.consumers()) {
                 if (consumer.info().isDurable() && !consumer.isStandby()) {
                     RetentionRules.check(facts, stream, consumer, trends, verdicts);

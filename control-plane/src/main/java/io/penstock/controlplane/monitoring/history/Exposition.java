@@ -143,6 +143,14 @@ final class Exposition {
                 labels,
                 StatusFigure.REFUSED.in(counted));
         gauge("stream_mirror_lag_messages", "Messages not yet copied.", labels, StatusFigure.MIRROR_LAG.in(counted));
+        Long age = StatusFigure.FAILOVER_AGE_NANOS.in(counted);
+        if (age != null) {
+            gauge(
+                    "stream_failover_age_seconds",
+                    "Age of the state that a promotion would give.",
+                    labels,
+                    Snapshots.seconds(Duration.ofNanos(age)));
+        }
         Long nanos = StatusFigure.MIRROR_LAG_NANOS.in(counted);
         if (nanos != null) {
             gauge(

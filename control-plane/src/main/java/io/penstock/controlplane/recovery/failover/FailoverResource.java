@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -14,6 +15,7 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamSetup;
+import io.penstock.controlplane.tenants.operation.Operations;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotBlank;
@@ -39,9 +41,12 @@ public class FailoverResource {
     private final StreamAccess access;
     private final StreamSetup setup;
     private final Promotions promotions;
+    private final Failbacks failbacks;
     private final Commands commands;
 
-    FailoverResource(StreamAccess access, StreamSetup setup, Promotions promotions, Commands commands) {
+    FailoverResource(
+            StreamAccess access, StreamSetup setup, Promotions promotions, Failbacks failbacks, Commands commands) {
+        this.failbacks = failbacks;
         this.access = access;
         this.setup = setup;
         this.promotions = promotions;
@@ -65,7 +70,25 @@ public class FailoverResource {
     @Schema(input = true)
     public record PromotionRequest(
             @Doc("Default: those of the origin.") @Size(min = 1, message = "at least one subject, or leave it out")
-            List<@NotBlank String> subjects) {}
+            List<@NotBlank String> subjects,
+
+            @Doc(
+                    "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. Default: false.")
+            Boolean planned) {}
+
+    @Schema(description = "What failing back does.")
+    record Failback(
+            @Doc("The stream that serves the name now.") String liveStream,
+
+            @Nullable
+            @Doc(
+                    "The new stream that keeps the messages that only the superseded stream has. Null when there are none.")
+            String sideStream,
+
+            @Nullable @Doc(value = "The sequence from which it keeps them.", pattern = "^[0-9]+$")
+            String keptFromSeq,
+
+            @Nullable @Doc("Null in a dry run.") Operations.View operation) {}
 
     /** {@code origin} is null when the mirror was promoted before. */
     @Schema
@@ -143,10 +166,33 @@ public class FailoverResource {
             @Doc(optional = true) Body<PromotionRequest> body) {
         PromotionRequest form = body.read();
         Found mirror = access.find(account, stream);
-        boolean promoted = mirror.info().wasPromoted();
-        return commands.of(() -> promoted ? Promotion.of(mirror, null) : promotions.promote(mirror, form.subjects()))
-                .plan(() -> Promotion.of(mirror, promoted ? null : promotions.tryPromote(mirror, form.subjects())))
+        boolean promoted = mirror.info().wasPromoted() && !mirror.info().awaitsSuccessor();
+        return commands.of(() -> promoted ? Promotion.of(mirror, null) : promotions.promote(mirror, form))
+                .plan(() -> Promotion.of(mirror, promoted ? null : promotions.tryPromote(mirror, form)))
                 .once(body)
                 .ok();
+    }
+
+    @POST
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/{stream}/actions/fail-back")
+    @Consumes("application/json")
+    @Endpoint(
+            id = "failBackStream",
+            summary = "Bring the work back to a superseded stream",
+            description =
+                    "Copies the messages that only the superseded stream has to a side stream, replaces the superseded stream "
+                            + "with a failover mirror of the live one, and makes a planned promotion once that has caught up. "
+                            + "The operation shows the progress. Deleting the side stream or the mirror meanwhile ends it.",
+            dryRun = true,
+            parameters = "IdemKey")
+    @Returns(status = 202, dryRun = "Failback")
+    public RestResponse<Failback> failBack(
+            @PathParam("account") String account, @PathParam("stream") String stream, Body<Void> body) {
+        body.requireEmpty();
+        return commands.staged(() -> failbacks.begin(access.find(account, stream)))
+                .plan(() -> failbacks.check(access.find(account, stream)))
+                .once(body)
+                .answer(begun -> Answer.of(202, begun));
     }
 }

@@ -8,6 +8,7 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
 import jakarta.annotation.Nullable;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * How a mirror stands to its origin, as in the API document. Pure.
@@ -35,6 +36,13 @@ record Origin(
         @Nullable @Doc(value = "How long ago the mirror last heard of the origin.", format = "duration-go")
         String lastContact,
 
+        @Nullable
+        @Doc(
+                value =
+                        "For a failover mirror: how old the state is that a promotion gives or gave. Null when that is not known, and after a promotion that got the origin's final state.",
+                format = "duration-go")
+        String stateAge,
+
         @Nullable @Doc("What stays behind in the origin, in words; null for nothing.")
         String warning) {
     enum State {
@@ -49,17 +57,25 @@ record Origin(
     }
 
     static Origin reachable(String name, StreamInfo mirror, StreamInfo origin) {
-        long lag = Math.max(0, origin.lastSeq() - mirror.lastSeq());
+        long lag = after(copied(mirror), origin);
         String warning = lag == 0
                 ? null
                 : "The mirror is " + messages(lag) + " behind " + name
                         + ". The origin stops taking messages first, and the mirror gets 2 s to catch up."
-                        + " What it has not copied by then stays in " + name + " only.";
+                        + " If it does not, a planned promotion is aborted, and any other leaves the rest in " + name
+                        + ".";
+        if (mirror.failoverError().isPresent()) {
+            warning = "The mirror reports: " + mirror.failoverError().get() + "."
+                    + (warning == null ? "" : " " + warning);
+        }
         return of(name, origin.region().orElse(null), State.REACHABLE, lag, mirror, warning);
     }
 
     static Origin unreachable(String name, StreamInfo mirror) {
-        long lag = mirror.json().at("/mirror/lag").asLong();
+        return unreachable(name, mirror, mirror.json().at("/mirror/lag").asLong());
+    }
+
+    private static Origin unreachable(String name, StreamInfo mirror, long lag) {
         String known = lag == 0 ? "" : " At the last contact the mirror was " + messages(lag) + " behind.";
         return of(
                 name,
@@ -69,7 +85,12 @@ record Origin(
                 mirror,
                 name + " cannot be reached and may hold acknowledged messages after sequence " + copied(mirror) + "."
                         + known
-                        + " They are not copied later, and the promoted stream may use their sequence numbers again. If "
+                        + ageInWords(mirror)
+                        + (mirror.failover().isObject()
+                                        || FailoverMetadata.skipped(mirror.config())
+                                                .isPresent()
+                                ? " Later messages are not copied, and the promoted stream skips their sequence numbers. If "
+                                : " They are not copied later, and the promoted stream may use their sequence numbers again. If ")
                         + name
                         + " is only cut off, it takes messages from clients in its region until the regions are joined."
                         + " It keeps them all, so you can read them there when it is back.");
@@ -85,21 +106,64 @@ record Origin(
                 name + " no longer exists. The promoted stream has what the mirror had copied.");
     }
 
-    /** What is left to say once the mirror is promoted. */
+    /**
+     * What is left to say once the mirror is promoted.
+     *
+     * @param origin null when it does not answer
+     */
     Origin afterPromotion(StreamInfo promoted, StreamInfo origin) {
-        long copiedUpTo = Math.max(Long.parseLong(mirrorLastSeq), copied(promoted));
-        long left = Math.max(0, origin.lastSeq() - copiedUpTo);
+        boolean exact = !promoted.formerNames().isEmpty()
+                && FailoverMetadata.skipped(promoted.config()).isEmpty();
+        if (origin == null && !exact) {
+            Origin lost = unreachable(name, promoted, Long.parseLong(lag));
+            return new Origin(
+                    name,
+                    null,
+                    lost.state,
+                    lag,
+                    lost.mirrorLastSeq,
+                    lastContact,
+                    lost.stateAge == null ? stateAge : lost.stateAge,
+                    lost.warning);
+        }
+        long copiedUpTo = copied(promoted);
+        long left = origin == null ? 0 : after(copiedUpTo, origin);
+        String kept = left == 0
+                ? ""
+                : name + " keeps " + messages(left) + " after sequence " + copiedUpTo
+                        + " that the mirror had not copied.";
+        String said = FailoverMetadata.skipped(promoted.config()).isEmpty()
+                ? kept
+                : (kept + " The mirror did not get all of the origin's final state." + ageInWords(promoted)).strip();
         return new Origin(
                 name,
                 region,
-                state,
+                State.REACHABLE,
                 Long.toString(left),
                 Long.toString(copiedUpTo),
                 lastContact,
-                left == 0
-                        ? null
-                        : name + " keeps " + messages(left) + " after sequence " + copiedUpTo
-                                + " that the mirror had not copied.");
+                age(promoted).orElse(null),
+                said.isEmpty() ? null : said);
+    }
+
+    /** The most messages that the origin can have after a sequence. */
+    private static long after(long sequence, StreamInfo origin) {
+        long used = origin.lastSeq()
+                - sequence
+                - FailoverMetadata.skippedBetween(origin.config(), sequence + 1, origin.lastSeq());
+        return Math.max(0, Math.min(used, origin.state().path("messages").asLong(used)));
+    }
+
+    private static Optional<String> age(StreamInfo mirror) {
+        return mirror.failoverAge()
+                .or(() -> FailoverMetadata.promotedStateAt(mirror.config()).flatMap(mirror::since))
+                .map(age -> Durations.format(age.toNanos()));
+    }
+
+    private static String ageInWords(StreamInfo mirror) {
+        return age(mirror)
+                .map(age -> " The copied state is " + age + " old, so jobs finished since then run again.")
+                .orElse("");
     }
 
     private static Origin of(String name, String region, State state, long lag, StreamInfo mirror, String warning) {
@@ -111,13 +175,17 @@ record Origin(
                 Long.toString(lag),
                 Long.toString(copied(mirror)),
                 active < 0 ? null : Durations.format(active),
+                age(mirror).orElse(null),
                 warning);
     }
 
     private static long copied(StreamInfo mirror) {
         return FailoverMetadata.skipped(mirror.config())
                 .map(skipped -> skipped.first() - 1)
-                .orElse(mirror.lastSeq());
+                .orElse(
+                        mirror.failover().path("takes_cuts").asBoolean()
+                                ? mirror.failover().path("last_seq").asLong()
+                                : mirror.lastSeq());
     }
 
     private static String messages(long count) {

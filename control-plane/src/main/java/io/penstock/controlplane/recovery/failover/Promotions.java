@@ -8,6 +8,7 @@ import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.recovery.failover.FailoverResource.Promotion;
+import io.penstock.controlplane.recovery.failover.FailoverResource.PromotionRequest;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamOpened;
@@ -54,7 +55,15 @@ class Promotions {
         }
         String name = source.path("name").asText();
         try {
-            return Origin.reachable(name, mirror.info(), jetStream.stream(mirror.account(), name));
+            StreamInfo origin = jetStream.stream(mirror.account(), name);
+            if (origin.isSuperseded()
+                    && !origin.json().get("superseded_by").has("pending")
+                    && mirror.info().failover().isObject()) {
+                // A second mirror follows the name to the promoted one.
+                name = origin.json().at("/superseded_by/stream").asText();
+                origin = jetStream.stream(mirror.account(), name);
+            }
+            return Origin.reachable(name, mirror.info(), origin);
         } catch (ProblemException refused) {
             return switch (refused.code()) {
                 case ErrorCode.NOT_FOUND -> Origin.deleted(name, mirror.info());
@@ -64,11 +73,13 @@ class Promotions {
         }
     }
 
-    /** @param subjects null for those of the origin */
-    Promotion promote(Found mirror, List<String> subjects) {
+    Promotion promote(Found mirror, PromotionRequest form) {
+        if (mirror.info().awaitsSuccessor()) {
+            return takeBack(mirror, form);
+        }
         Origin origin = origin(mirror);
         String account = mirror.account();
-        ObjectNode body = request(subjects);
+        ObjectNode body = request(form);
         Supplier<JsonNode> promotion = () -> audit.around(
                 account,
                 "stream.promoted",
@@ -88,11 +99,25 @@ class Promotions {
         return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 
+    /** Lets an origin serve again whose mirror was lost in the middle of its promotion. */
+    private Promotion takeBack(Found origin, PromotionRequest form) {
+        String account = origin.account();
+        JsonNode info = audit.around(
+                account,
+                "stream.promoted",
+                StreamKind.STREAM.path(account, origin.name()),
+                Map.of(
+                        "taken_back_from",
+                        origin.info().json().at("/superseded_by/stream").asText()),
+                () -> jetStream.call(account, "STREAM.PROMOTE." + origin.name(), request(form)));
+        return Promotion.of(new Found(account, new StreamInfo(info), origin.deletionProtection()), null);
+    }
+
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */
-    Origin tryPromote(Found mirror, List<String> subjects) {
-        Origin origin = origin(mirror);
+    Origin tryPromote(Found mirror, PromotionRequest form) {
+        Origin origin = mirror.info().awaitsSuccessor() ? null : origin(mirror);
         try {
-            var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(subjects));
+            var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(form));
         } catch (ProblemException refused) {
             if (refused.code() != ErrorCode.BROKER_TIMEOUT) {
                 throw refused;
@@ -104,15 +129,18 @@ class Promotions {
         return origin;
     }
 
-    private ObjectNode request(List<String> subjects) {
+    private ObjectNode request(PromotionRequest form) {
         if (!regions.several()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
                     "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        if (subjects != null) {
-            subjects.forEach(body.putArray("subjects")::add);
+        if (Boolean.TRUE.equals(form.planned())) {
+            body.put("planned", true);
+        }
+        if (form.subjects() != null) {
+            form.subjects().forEach(body.putArray("subjects")::add);
         }
         return body;
     }
@@ -120,12 +148,12 @@ class Promotions {
     /** An origin that was reachable has stopped by now, so what it keeps for itself can be counted. */
     private Origin settled(String account, Origin before, StreamInfo promoted) {
         if (before.state() != Origin.State.REACHABLE) {
-            return before;
+            return before.state() == Origin.State.DELETED ? before : before.afterPromotion(promoted, null);
         }
         try {
             return before.afterPromotion(promoted, jetStream.stream(account, before.name()));
         } catch (ProblemException lost) {
-            return Origin.unreachable(before.name(), promoted);
+            return before.afterPromotion(promoted, null);
         }
     }
 }

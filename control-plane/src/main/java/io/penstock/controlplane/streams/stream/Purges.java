@@ -133,6 +133,6 @@ public class Purges {
         for (JsonNode gap : info.state().path("deleted")) {
             deleted += gap.asLong() < seq ? 1 : 0;
         }
-        return seq - first - deleted;
+        return info.usedBelow(seq) - deleted;
     }
 }

@@ -185,7 +185,7 @@ public class Removals {
     }
 
     private Count before(Found stream, long sequence) {
-        long span = sequence - stream.info().firstSeq();
+        long span = stream.info().usedBelow(sequence);
         long deleted = stream.info().state().path("num_deleted").asLong();
         if (span <= 0 || deleted == 0) {
             return new Count(Math.max(0, span), true);

@@ -10,8 +10,11 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.LockModeType;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,14 +80,66 @@ public class Operations {
 
     /** Notes an operation whose `changed` is done and whose `syncing` waits for the broker. */
     public View start(Scope scope, AccountEntity account, String kind, String changed, String syncing) {
+        List<Step> steps = List.of(new Step(changed, "succeeded", null), new Step(syncing, "running", null));
+        return insert(scope, account, kind, "running", "/v1/accounts/" + account.id, steps);
+    }
+
+    /** Notes an operation that a due task carries out. It is `waiting`, because the account's generation ends a running one. */
+    public View queue(Scope scope, String accountId, String kind, String target, List<String> steps) {
+        requireNone(scope, accountId, target);
+        return insert(
+                scope,
+                accounts.any(scope, accountId),
+                kind,
+                "waiting",
+                target,
+                steps.stream().map(name -> new Step(name, "queued", null)).toList());
+    }
+
+    /** 409 while a queued operation works on the target. Locks the account until the transaction ends. */
+    public void requireNone(Scope scope, String accountId, String target) {
+        accounts.getEntityManager().refresh(accounts.any(scope, accountId), LockModeType.PESSIMISTIC_WRITE);
+        OperationEntity open = operations
+                .find(
+                        "orgId = ?1 and accountId = ?2 and target = ?3 and state = 'waiting'",
+                        scope.orgId(),
+                        accountId,
+                        target)
+                .firstResult();
+        if (open != null) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Operation " + open.id + " is still working on it.");
+        }
+    }
+
+    public View get(Scope scope, String id) {
+        return view(scope, operations.get(scope, id));
+    }
+
+    /** Replaces a step of a queued operation, which ends with a failed step or with its last one. */
+    public View report(Scope scope, String id, Step step) {
+        OperationEntity row = operations.get(scope, id);
+        List<Step> steps = read(row.steps).stream()
+                .map(one -> one.name().equals(step.name()) ? step : one)
+                .toList();
+        row.steps = write(steps);
+        row.updatedAt = clock.instant();
+        if (step.state().equals("failed") || steps.getLast().state().equals("succeeded")) {
+            row.state = step.state();
+            row.error = step.error();
+        }
+        return view(scope, row);
+    }
+
+    private View insert(
+            Scope scope, AccountEntity account, String kind, String state, String target, List<Step> steps) {
         OperationEntity row = new OperationEntity();
         row.id = ids.next("op");
         row.orgId = scope.orgId();
         row.accountId = account.id;
         row.kind = kind;
-        row.state = "running";
-        row.target = "/v1/accounts/" + account.id;
-        row.steps = write(List.of(new Step(changed, "succeeded", null), new Step(syncing, "running", null)));
+        row.state = state;
+        row.target = target;
+        row.steps = write(steps);
         row.generation = account.desiredGeneration;
         row.createdBy = scope.principal() == null ? "system" : scope.principal().userId();
         row.createdAt = clock.instant();

@@ -68,6 +68,25 @@ class ProblemsTest {
     }
 
     @Test
+    void aFailoverMirrorIsBehindAfterAMinute() {
+        String copied = "failover:{copied_at:'2030-01-10T00:00:00Z'},ts:'2030-01-10T00:01:0%dZ'";
+        assertThat(check(account(60, stream(copied.replace("%d", "0"), "")))).isEmpty();
+        assertThat(check(account(61, stream(copied.replace("%d", "1"), ""))))
+                .containsExactly("warning origin_stalled S");
+    }
+
+    @Test
+    void aDeadLetterStreamInTheOriginsRegionNeedsAFailoverMirror() {
+        var copy = behind(0, "standby:true,config:{metadata:{'penstock.dead_letter_subject':'dead.c'}}", "");
+        var mirror = stream("failover:{},config:{mirror:{name:'O'}}", "", copy);
+        var origin = stream("config:{name:'O'}", "");
+        var letters = stream("config:{name:'D',subjects:['dead.>']}", "");
+        assertThat(check(account(0, mirror, origin, letters))).containsExactly("warning no_dead_letters C");
+        var second = stream("failover:{},config:{name:'E',mirror:{name:'D'}}", "");
+        assertThat(check(account(60, mirror, origin, letters, second))).isEmpty();
+    }
+
+    @Test
     void aConnectorsBacklogNamesTheConnectorAndNoWorker() {
         connectors = List.of(new ConnectorRows.Health("conn_1", "hook", ConnectorState.PAUSED, null, null));
         String hour = "config:{max_age:3600000000000}";

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.LiveStreams;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,5 +98,58 @@ class FailoverTest {
         assertThat(origin.lag()).isEqualTo("3");
         assertThat(origin.lastContact()).isEqualTo("2s");
         assertThat(origin.warning()).contains("may hold acknowledged messages after sequence 10", "3 messages behind");
+    }
+
+    private static final String UNPLANNED = ",'penstock.skipped_sequences':'8-9000007'";
+    private static final String DATED = ",'penstock.promoted_state_at':'2030-01-01T00:00:00Z'";
+
+    private static StreamInfo promoted(int count, String metadata) throws JsonProcessingException {
+        return new StreamInfo(json(
+                "{'ts':'2030-01-01T00:00:04Z','state':{'first_seq':1,'last_seq':9000009},'config':{'name':'M','metadata':{"
+                        + "'penstock.former_names':'O','penstock.promotion':'O/" + count + "'" + metadata + "}}}"));
+    }
+
+    @Test
+    void aPromotionFromAnOlderStateSaysHowOldThatIs() throws JsonProcessingException {
+        StreamInfo promoted = promoted(1, UNPLANNED + DATED);
+        Origin lost = Origin.unreachable("O", at(10)).afterPromotion(promoted, null);
+        assertThat(List.of(lost.stateAge(), lost.mirrorLastSeq())).containsExactly("4s", "7");
+        assertThat(lost.warning()).contains("is 4s old", "skips their sequence numbers");
+        assertThat(Origin.reachable("O", at(7), at(7))
+                        .afterPromotion(promoted, at(7))
+                        .warning())
+                .contains("is 4s old");
+    }
+
+    @Test
+    void aGapIsAWarningWithoutAnyLag() throws JsonProcessingException {
+        StreamInfo mirror = new StreamInfo(json("{'failover':{'takes_cuts':true,'last_seq':7,'gap':2}}"));
+        assertThat(Origin.reachable("O", mirror, at(7)).warning()).contains("lacks 2");
+    }
+
+    @Test
+    void skippedSequencesAreNoMessages() throws JsonProcessingException {
+        assertThat(Origin.reachable("M", at(5), promoted(1, UNPLANNED)).lag()).isEqualTo("4");
+        assertThat(promoted(1, UNPLANNED).usedBelow(9_000_009)).isEqualTo(8);
+    }
+
+    @Test
+    void failingBackKeepsAllThatIsNotKnownToBeCopied() throws JsonProcessingException {
+        StreamInfo queue = new StreamInfo(json("{'config':{'retention':'workqueue'},'state':{'last_seq':10}}"));
+        StreamInfo decided = new StreamInfo(
+                json(
+                        "{'config':{'retention':'workqueue','metadata':{'penstock.successor':'west/M'}},'state':{'last_seq':10}}"));
+        Optional<Boolean> unknown = Optional.empty();
+
+        assertThat(FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED + DATED), unknown))
+                .isEqualTo(8);
+        assertThat(FailbackPlan.firstUncopied(decided, promoted(1, ""), unknown))
+                .isEqualTo(11);
+        assertThat(List.of(
+                        FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED), unknown),
+                        FailbackPlan.firstUncopied(at(10), promoted(2, UNPLANNED + DATED), unknown),
+                        FailbackPlan.firstUncopied(at(10), promoted(1, ""), unknown),
+                        FailbackPlan.firstUncopied(decided, promoted(1, ""), Optional.of(false))))
+                .containsOnly(1L);
     }
 }

@@ -1,0 +1,248 @@
+package io.penstock.controlplane.recovery.failover;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.task.DueHandler;
+import io.penstock.controlplane.platform.task.DueTasks;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.streams.stream.StreamOpened;
+import io.penstock.controlplane.tenants.operation.Operations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Carries out a {@link FailbackPlan}, one step in each run. Each step first reads the broker, so it can be repeated. */
+@ApplicationScoped
+class FailbackTask implements DueHandler {
+    private static final String KIND = "stream.fail_back";
+    private static final Duration POLL = Duration.ofSeconds(1);
+    /** An aborted promotion has paused the live stream, so the next attempt must not follow at once. */
+    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
+
+    private static final Duration LONGEST = Duration.ofHours(24);
+    /** A mirror with a younger state can catch up within a planned promotion. */
+    private static final Duration CAUGHT_UP = Duration.ofSeconds(3);
+
+    private enum Step {
+        KEEP_UNCOPIED,
+        REPLACE_WITH_MIRROR,
+        PROMOTE;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final JetStream jetStream;
+    private final StreamAccess access;
+    private final StreamDependents dependents;
+    private final Event<StreamOpened> opened;
+    private final Operations operations;
+    private final DueTasks due;
+    private final Tenancy tenancy;
+    private final Audit audit;
+    private final Clock clock;
+
+    FailbackTask(
+            JetStream jetStream,
+            StreamAccess access,
+            StreamDependents dependents,
+            Event<StreamOpened> opened,
+            Operations operations,
+            DueTasks due,
+            Tenancy tenancy,
+            Audit audit,
+            Clock clock) {
+        this.jetStream = jetStream;
+        this.access = access;
+        this.dependents = dependents;
+        this.opened = opened;
+        this.operations = operations;
+        this.due = due;
+        this.tenancy = tenancy;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    @Override
+    public String kind() {
+        return KIND;
+    }
+
+    /** In the transaction of the request. */
+    Operations.View start(Scope scope, String account, FailbackPlan plan) {
+        List<String> steps = Stream.of(Step.values()).map(Step::word).toList();
+        Operations.View operation =
+                operations.queue(scope, account, KIND, StreamKind.STREAM.path(account, plan.stream()), steps);
+        due.add(scope, KIND, operation.id() + " " + plan.encode(), account, clock.instant());
+        return operation;
+    }
+
+    @Override
+    public void run(DueTasks.Task task) {
+        String[] ref = task.ref().split(" ", 2);
+        FailbackPlan plan = FailbackPlan.decode(ref[1]);
+        Operations.View operation = tenancy.runAs(task.orgId(), scope -> operations.get(scope, ref[0]));
+        if (!operation.state().equals("waiting")) {
+            return;
+        }
+        Step step = Step.values()[
+                (int) operation.steps().stream()
+                        .filter(one -> one.state().equals("succeeded"))
+                        .count()];
+        Operations.Step outcome = clock.instant().isAfter(operation.createdAt().plus(LONGEST))
+                ? new Operations.Step(step.word(), "failed", "It did not finish within 24 hours.")
+                : attempt(step, task, plan);
+        tenancy.runAs(task.orgId(), scope -> {
+            switch (operations.report(scope, operation.id(), outcome).state()) {
+                case "succeeded" ->
+                    audit.success(
+                            scope,
+                            "stream.promoted",
+                            operation.target(),
+                            Map.of("origin", plan.live(), "operation", operation.id()));
+                case "failed" ->
+                    audit.failure(
+                            scope,
+                            "stream.promoted",
+                            operation.target(),
+                            Map.of("error", outcome.error(), "operation", operation.id()));
+                default ->
+                    due.add(
+                            scope,
+                            KIND,
+                            task.ref(),
+                            task.accountId(),
+                            clock.instant().plus(outcome.error() == null ? POLL : AFTER_REFUSAL));
+            }
+            return null;
+        });
+    }
+
+    private Operations.Step attempt(Step step, DueTasks.Task task, FailbackPlan plan) {
+        try {
+            boolean done = switch (step) {
+                case KEEP_UNCOPIED -> plan.side().isEmpty() || keep(task, plan);
+                case REPLACE_WITH_MIRROR -> replace(task, plan);
+                case PROMOTE -> promote(task, plan);
+            };
+            return new Operations.Step(step.word(), done ? "succeeded" : "running", null);
+        } catch (ProblemException refused) {
+            // What the broker refuses may pass. What this class refuses does not.
+            boolean lasting = refused.code() == ErrorCode.STATE_CONFLICT
+                    && !refused.params().containsKey("err_code");
+            return new Operations.Step(step.word(), lasting ? "failed" : "waiting", refused.getMessage());
+        }
+    }
+
+    /** Waits until the side stream has everything, and then ends its copying. */
+    private boolean keep(DueTasks.Task task, FailbackPlan plan) {
+        StreamInfo side = living(task, plan.side());
+        requireUnchanged(living(task, plan.stream()), plan);
+        ObjectNode missing = FailbackPlan.next(Math.max(plan.keptFrom(), side.lastSeq() + 1));
+        if (jetStream.message(task.accountId(), plan.stream(), missing).isPresent()) {
+            requireCopying(side, side.json().at("/mirror/error/description").asText());
+            return false;
+        }
+        ObjectNode config = side.config().deepCopy();
+        config.remove(List.of("mirror", "mirror_direct"));
+        config.putArray("subjects").add("$PENSTOCK.uncopied." + plan.side());
+        jetStream.call(task.accountId(), "STREAM.UPDATE." + plan.side(), config);
+        return true;
+    }
+
+    private boolean replace(DueTasks.Task task, FailbackPlan plan) {
+        String account = task.accountId();
+        StreamInfo live = living(task, plan.live());
+        ObjectNode mirror = MetadataFlag.DELETION_PROTECTION.set(
+                MirrorForm.of(live, plan.region(), plan.stream(), true), plan.protection());
+        if (JetStream.ifThere(() -> jetStream.stream(account, plan.stream())).isPresent()) {
+            StreamInfo old = living(task, plan.stream());
+            if (old.mirror().path("name").asText().equals(plan.live())) {
+                return true;
+            }
+            requireUnchanged(old, plan);
+            requireReplaced(old, live);
+            if (!plan.side().isEmpty()) {
+                var _ = living(task, plan.side());
+            }
+            jetStream.delete(account, "STREAM.DELETE." + plan.stream());
+        }
+        jetStream.in(plan.region()).call(account, "STREAM.CREATE." + plan.stream(), mirror);
+        opened.fire(new StreamOpened(account, plan.stream(), false));
+        return true;
+    }
+
+    private boolean promote(DueTasks.Task task, FailbackPlan plan) {
+        String account = task.accountId();
+        StreamInfo mirror = living(task, plan.stream());
+        if (mirror.isMirror()) {
+            requireCopying(mirror, mirror.failover().path("error").asText());
+            boolean idle = mirror.json().at("/mirror/lag").asLong() == 0;
+            if (mirror.failoverAge()
+                    .filter(age -> idle || age.compareTo(CAUGHT_UP) < 0)
+                    .isEmpty()) {
+                return false;
+            }
+            ObjectNode planned = JsonNodeFactory.instance.objectNode().put("planned", true);
+            var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
+            mirror = new StreamInfo(StreamOpened.aroundPromotion(
+                    opened,
+                    account,
+                    plan.stream(),
+                    () -> jetStream.call(account, "STREAM.PROMOTE." + plan.stream(), planned)));
+        }
+        dependents.follow(account, List.of(mirror));
+        return true;
+    }
+
+    /** 409 unless the live stream has taken over the name and all subjects. */
+    static void requireReplaced(StreamInfo old, StreamInfo live) {
+        if (!old.isSuperseded() || !live.formerNames().contains(old.name())) {
+            throw conflict(live.name() + " is not a promoted failover mirror of " + old.name() + ".");
+        }
+        for (String subject : old.subjects()) {
+            if (live.subjects().stream().noneMatch(taken -> SubjectPatterns.isWithin(subject, taken))) {
+                throw conflict(old.name() + " still takes " + subject
+                        + ". Save those messages, and remove that subject from it.");
+            }
+        }
+    }
+
+    private static void requireUnchanged(StreamInfo old, FailbackPlan plan) {
+        if (!old.created().asText().equals(plan.created()) || old.lastSeq() != plan.lastSeq()) {
+            throw conflict(old.name() + " has changed since failing back began. Fail back again.");
+        }
+    }
+
+    private static void requireCopying(StreamInfo mirror, String error) {
+        if (!error.isEmpty()) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, mirror.name() + " is not copying: " + error + ".");
+        }
+    }
+
+    private StreamInfo living(DueTasks.Task task, String stream) {
+        return access.living(task.orgId(), task.accountId(), stream)
+                .orElseThrow(() -> conflict(stream + " was deleted."))
+                .info();
+    }
+
+    private static ProblemException conflict(String detail) {
+        return ProblemException.of(ErrorCode.STATE_CONFLICT, detail);
+    }
+}

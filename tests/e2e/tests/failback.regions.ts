@@ -1,0 +1,94 @@
+import { seriousFindings } from '../support/axe.ts';
+import { nodesMayLog } from '../support/faults.ts';
+import { nats, store } from '../support/nats.ts';
+import { addresses, region } from '../support/stack.ts';
+import { apiTenant, confirmByName, expect, type Tenant, test } from '../support/tenants.ts';
+
+test.describe.configure({ mode: 'serial' });
+
+const SUBJECTS = { ORDERS: 'ORDERS', QUEUE: 'QUEUE', KV_settings: '$KV.settings.key' };
+const STREAMS = Object.keys(SUBJECTS);
+const AUTOSCALED = '/streams/QUEUE/consumers/worker?include_status=true';
+
+let who: Tenant;
+
+const urlOf = (name: string): string => addresses().regions.find((one) => one.name === name)?.client ?? '';
+const get = <T>(path: string) => who.call<T>('GET', `/accounts/${who.account}${path}`);
+const post = <T>(path: string, body: object = {}) => who.call<T>('POST', `/accounts/${who.account}${path}`, body);
+const until = (path: string, expected: Record<string, unknown>) =>
+  expect(async () => expect(await get(path)).toMatchObject(expected)).toPass({ timeout: 90_000 });
+
+async function storeInAll(name: string, text: string): Promise<void> {
+  for (const subject of Object.values(SUBJECTS)) await store(urlOf(name), who.creds, subject, text);
+}
+
+// A node logs this while the other region is down.
+test.beforeEach(() => nodesMayLog(/Error connecting to gateway/));
+
+test.beforeAll(async ({ browser }) => {
+  who = await apiTenant(browser, 'failback');
+  await who.call('PATCH', `/accounts/${who.account}`, { regions: ['east', 'west'] });
+  await until('', { sync: { state: 'synced' }, pending_regions: [] });
+});
+
+test.afterAll(() => who.context.close());
+
+test('a promotion without its origin says how old its state is, and the lag follows the name', async () => {
+  await post('/streams', { name: 'ORDERS', deletion_protection: true });
+  await post('/streams', { name: 'QUEUE', retention: 'workqueue' });
+  await post('/streams/QUEUE/consumers', { name: 'worker' });
+  await post('/kv', { name: 'settings' });
+  await storeInAll('east', 'copied');
+  for (const stream of STREAMS) {
+    await post(`/streams/${stream}/actions/mirror`, { region: 'west', failover: true });
+    await until(`/streams/${stream}_WEST`, { state: { messages: '1' }, failover: { age_seconds: expect.any(Number) } });
+  }
+  await expect(post('/streams/ORDERS/actions/fail-back')).rejects.toThrow(/not superseded/);
+
+  region('kill', 'west');
+  await storeInAll('east', 'left behind');
+  region('kill', 'east');
+  region('start', 'west');
+  await until('/streams', { missing_regions: ['east'] });
+
+  await expect(post('/streams/ORDERS_WEST/actions/promote', { planned: true })).rejects.toThrow(/state_conflict/);
+  for (const stream of STREAMS)
+    expect(await post(`/streams/${stream}_WEST/actions/promote`)).toMatchObject({
+      origin: { mirror_last_seq: '1', state_age: expect.any(String) },
+    });
+  await storeInAll('west', 'later');
+  await storeInAll('west', 'latest');
+  expect(await get('/streams/ORDERS_WEST')).toMatchObject({ state: { messages: '3', num_deleted: 0 } });
+  expect(await get(AUTOSCALED)).toMatchObject({ lag_messages: '3' });
+
+  region('start', 'east');
+  for (const stream of STREAMS) await until(`/streams/${stream}`, { superseded_by: { stream: `${stream}_WEST` } });
+  expect(await get(AUTOSCALED)).toMatchObject({ stream_name: 'QUEUE', lag_messages: '3' });
+  expect((await nats(urlOf('west'), who.creds, 'kv', 'del', 'settings', '--force')).output).toContain('failed over');
+});
+
+test('failing back is one action, and keeps what only the old origin has', async () => {
+  const page = await who.goto('/streams/ORDERS');
+  await page.getByRole('button', { name: 'Fail back' }).click();
+  await expect(page.getByRole('dialog')).toContainText('from sequence 2');
+  expect(await seriousFindings(page)).toEqual([]);
+  await confirmByName(page, 'Fail back', 'ORDERS');
+  for (const stream of ['QUEUE', 'KV_settings'])
+    expect(await post(`/streams/${stream}/actions/fail-back`)).toMatchObject({ kept_from_seq: '2' });
+  await expect(post('/streams/KV_settings/actions/fail-back')).rejects.toThrow(/state_conflict/);
+  await until('/operations', { data: STREAMS.map(() => ({ kind: 'stream.fail_back', state: 'succeeded' })) });
+
+  const { data } = await get<{ data: { name: string }[] }>('/streams');
+  const sides = data.filter(({ name }) => name.startsWith('UNCOPIED_'));
+  expect(sides).toMatchObject(STREAMS.map(() => ({ state: { messages: '1' } })));
+  for (const { name } of sides) expect(await who.must('stream', 'get', name, '2')).toContain('left behind');
+
+  await storeInAll('east', 'back');
+  expect(await get('/streams/ORDERS')).toMatchObject({
+    region: 'east',
+    deletion_protection: true,
+    state: { messages: '4', num_deleted: 0 },
+  });
+  expect(await get(AUTOSCALED)).toMatchObject({ lag_messages: '4' });
+  expect(await get('/kv/settings/entries/key')).toMatchObject({ value: 'back' });
+});
