@@ -333,6 +333,13 @@ class ReplicaReadsTest {
     }
 
     @Test
+    void aLinearizableGetWaitsForTheNextLeader() {
+        String follower = nodes.follower();
+        nodes.crash(nodes.awaitLeader().name, false);
+        assertThat(linearizable(follower)).isEqualTo(newest());
+    }
+
+    @Test
     void aLinearizableGetSeesEverythingAcknowledged() {
         for (int i = 0; i < 30; i++) {
             write(1);

@@ -106,7 +106,9 @@ class ResendSimulationTest {
     }
 
     private void pause(Predicate<String> which, int millis) {
-        cluster.members.keySet().stream().filter(which).forEach(node -> cluster.nodes.up(node));
+        cluster.members.keySet().stream()
+                .filter(which)
+                .forEach(node -> cluster.nodes.pause(node, millis * SECOND / 1000));
         run(millis, true);
     }
 
@@ -118,6 +120,9 @@ class ResendSimulationTest {
     @MethodSource("seeds")
     void shortFaultsFailNoPublish(long seed) {
         start(seed, seed % 3 == 0 ? 5 : 3, "");
+        sender.publish("0");
+        sender.reconnect();
+        run(100, false);
         for (int i = 0; i < 6; i++) {
             fault(500 + cluster.nodes.random().nextInt(2500));
         }

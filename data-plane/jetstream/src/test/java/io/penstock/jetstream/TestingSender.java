@@ -39,7 +39,7 @@ final class TestingSender {
             var target = used.member.traffic.leaders.find("A", message.subject());
             var admitted = target == null ? null : target.admit(id, back);
             if (admitted == null) {
-                back.accept(AnswerBatch.notTaken(id));
+                back.accept(AnswerBatch.of(id, AnswerBatch.Outcome.NOT_TAKEN));
             } else {
                 admitted.routed(cluster.router.deliverAt(used.member.name, message.with(admitted)));
             }

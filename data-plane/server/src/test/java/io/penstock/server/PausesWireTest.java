@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +141,18 @@ class PausesWireTest {
                 nodes.start(leader);
                 nodes.awaitReady();
             }
+        }
+    }
+
+    @Test
+    void anAckThatOnlyAnotherSubscriberTakesGetsNoRefusal() throws Exception {
+        try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
+            client.stream("IDLE", "'num_replicas':3");
+            client.nats().subscribe("$JS.ACK.IDLE.foreign.>");
+            Subscription answers = client.nats().subscribe("answer.*");
+            client.nats().publish("$JS.ACK.IDLE.foreign.1.1.1.1.0", "answer.foreign", (byte[]) null);
+            client.nats().publish("$JS.ACK.IDLE.missing.1.1.1.1.0", "answer.missing", (byte[]) null);
+            assertThat(answers.nextMessage(TestingClient.PATIENCE).getSubject()).isEqualTo("answer.missing");
         }
     }
 

@@ -19,8 +19,10 @@ public final class AnswerBatch {
 
     /** What became of a request. Nodes exchange the ordinals. */
     public enum Outcome {
-        /** The sender passes the answer on to the request's reply subject. */
-        ANSWERED,
+        /** The publish is stored. The sender passes the answer on to its reply subject. */
+        STORED,
+        /** The publish is refused. The sender passes the answer on, unless it has sent the publish again. */
+        REFUSED,
         /** The leader has handled the request, and sends any answer itself. */
         DONE,
         /** This transmission had no effect. */
@@ -58,10 +60,10 @@ public final class AnswerBatch {
         return out.toBytes();
     }
 
-    /** A batch that refuses one transmission. */
-    public static byte[] notTaken(RequestId id) {
+    /** A batch with one outcome and no answer for the client. */
+    public static byte[] of(RequestId id, Outcome outcome) {
         AnswerBatch batch = new AnswerBatch();
-        batch.add(id, Outcome.NOT_TAKEN, NOTHING, NOTHING);
+        batch.add(id, outcome, NOTHING, NOTHING);
         return batch.toBytes();
     }
 

@@ -40,6 +40,11 @@ public final class MemoryShare {
         return true;
     }
 
+    /** Whether the account has half of what {@link #tryChargeSpare} would give it. */
+    public boolean isShortOfSpare() {
+        return 3 * held.get() > budget.spare();
+    }
+
     public void release(long bytes) {
         held.addAndGet(-bytes);
         budget.subtract(bytes);

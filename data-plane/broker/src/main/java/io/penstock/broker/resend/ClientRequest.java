@@ -22,8 +22,9 @@ final class ClientRequest extends OpenRequest {
     private static final int OVERHEAD_BYTES = 320;
 
     private static final byte[] PULL = Connection.PULL_PREFIX.getBytes(US_ASCII);
-    private static final byte[] ATOMIC_BATCH = "Nats-Batch-".getBytes(US_ASCII);
+    private static final byte[] ATOMIC_BATCH = "Nats-Batch-Id".getBytes(US_ASCII);
     private static final byte[] FAST_BATCH = "$FI".getBytes(US_ASCII);
+    private static final byte[] IMPORTED_FAST_BATCH = "$FI\"".getBytes(US_ASCII);
     private static final byte[] NAK = "-".getBytes(US_ASCII);
     private static final byte[] NEXT = "+NXT".getBytes(US_ASCII);
     private static final byte[] BATCH_GET = "\"batch\"".getBytes(US_ASCII);
@@ -37,7 +38,10 @@ final class ClientRequest extends OpenRequest {
     private final String subject;
     private final String reply;
     private final byte[] headers;
-    private final byte[] payload;
+    private byte[] payload;
+
+    /** Whether a subscriber, an import or another site got it, and may answer. */
+    volatile boolean reachedOthers;
 
     ClientRequest(StreamSender sender, Envelope message, RequestId.Kind kind, Policy policy) {
         super(kind, policy, bytesOf(message));
@@ -76,7 +80,7 @@ final class ClientRequest extends OpenRequest {
         return switch (kind) {
             // A service import moves the reply subject of a fast batch into a header.
             case PUBLISH ->
-                has(headers, ATOMIC_BATCH) || has(headers, FAST_BATCH) || has(message.replySlice(), FAST_BATCH)
+                has(headers, ATOMIC_BATCH) || has(headers, IMPORTED_FAST_BATCH) || has(message.replySlice(), FAST_BATCH)
                         ? Policy.UNNUMBERED
                         : Policy.REPEATABLE;
             case ACK ->
@@ -109,7 +113,7 @@ final class ClientRequest extends OpenRequest {
     @Override
     protected void route() {
         withEnvelope(message -> {
-            if (!sender.routeByInterest(message)) {
+            if (!sender.routeByInterest(message) && !reachedOthers) {
                 origin.client().requestResent(message, false);
                 refuse();
             }
@@ -135,8 +139,15 @@ final class ClientRequest extends OpenRequest {
     }
 
     @Override
+    protected int dropPayload() {
+        int length = payload.length;
+        payload = null;
+        return length;
+    }
+
+    @Override
     protected void refuse() {
-        if (reply != null) {
+        if (reply != null && !reachedOthers) {
             account.internalClient(ConnectionKind.JETSTREAM).noResponders(subject, reply);
         }
     }

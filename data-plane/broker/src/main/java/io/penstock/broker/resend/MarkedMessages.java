@@ -60,7 +60,7 @@ public final class MarkedMessages {
     static void toLeader(Router router, Envelope message, Target stream, RequestId id, Consumer<byte[]> answers) {
         StreamLeaders.Admitted admitted = stream == null ? null : stream.admit(id, answers);
         if (admitted == null) {
-            answers.accept(AnswerBatch.notTaken(id));
+            answers.accept(AnswerBatch.of(id, AnswerBatch.Outcome.NOT_TAKEN));
         } else {
             router.leaders().toLocalLeader(message, admitted);
         }

@@ -16,8 +16,8 @@ public abstract class OpenRequest {
 
     final RequestId.Kind kind;
     final Policy policy;
-    final int bytes;
 
+    int bytes;
     long number;
     long addedAt;
 
@@ -40,6 +40,11 @@ public abstract class OpenRequest {
 
     /** Routes it by interest, and refuses it if nobody listens. On the sender's thread. */
     protected abstract void route();
+
+    /** It will be neither sent nor routed again. Returns the bytes that this frees. On the sender's thread. */
+    protected int dropPayload() {
+        return 0;
+    }
 
     /** Tells the client that nobody took it. Any thread. */
     protected abstract void refuse();

@@ -1,7 +1,7 @@
 package io.penstock.broker.resend;
 
 import io.penstock.broker.internal.AnswerBatch.Answer;
-import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
@@ -23,6 +23,8 @@ import java.util.function.LongConsumer;
 public final class RequestQueue {
     /** Publishers pause while more than this is unanswered. */
     private static final long WINDOW_BYTES = 8 << 20;
+
+    private static final long SMALL_WINDOW_BYTES = 256 << 10;
 
     /** Bounds what one {@link #step} sends, so that the event loop serves other accounts in between. */
     private static final long STEP_BYTES = 1 << 20;
@@ -68,6 +70,7 @@ public final class RequestQueue {
     private long lastNumber;
     private long openBytes;
     private long freedBytes;
+    private long resumeBelow;
 
     private boolean reachable;
     private long term;
@@ -132,6 +135,10 @@ public final class RequestQueue {
     /** Whether a message that takes ordinary routing now stays behind the requests in this queue. */
     public synchronized boolean mayBypass(long now) {
         return unsent.isEmpty() && leaderAnswers(now);
+    }
+
+    synchronized boolean hasUnsent() {
+        return !unsent.isEmpty();
     }
 
     private RequestId transmit(OpenRequest request, long now) {
@@ -248,9 +255,9 @@ public final class RequestQueue {
 
     private void take(OpenRequest request, Answer answer, List<Runnable> work, long now) {
         switch (answer.outcome()) {
-            case ANSWERED -> {
+            case STORED, REFUSED -> {
                 // A later transmission may succeed where this one was refused.
-                if (answer.attempt() == request.attempt) {
+                if (answer.outcome() == Outcome.STORED || answer.attempt() == request.attempt) {
                     complete(request, now);
                     work.add(() -> request.answer(answer.headers(), answer.payload()));
                 }
@@ -259,10 +266,12 @@ public final class RequestQueue {
             case NO_SUBSCRIBER -> {
                 request.copies--;
                 if (answer.attempt() == request.attempt) {
-                    complete(request, now);
-                    if (request.copies == 0) {
+                    if (request.copies == 0 && request.closed) {
+                        work.add(request::refuse);
+                    } else if (request.copies == 0) {
                         unwanted.add(request);
                     }
+                    complete(request, now);
                 }
             }
             case NOT_TAKEN -> {
@@ -301,6 +310,9 @@ public final class RequestQueue {
 
     private void abandon(OpenRequest request) {
         close(request);
+        int dropped = request.dropPayload();
+        request.bytes -= dropped;
+        freedBytes += dropped;
         abandoned.put(request.number, request);
     }
 
@@ -317,17 +329,21 @@ public final class RequestQueue {
             freed.accept(freedBytes);
             freedBytes = 0;
         }
-        if (!paused.isEmpty() && openBytes < WINDOW_BYTES - WINDOW_BYTES / 4) {
+        if (!paused.isEmpty() && openBytes < resumeBelow) {
             paused.forEach(pause -> work.add(pause::resume));
             paused.clear();
         }
     }
 
-    /** Pauses the message's publisher while the window is full. */
-    synchronized void slowDown(InboundMessage message) {
-        if (openBytes >= WINDOW_BYTES) {
-            paused.add(message.pausePublisher());
-        }
+    /** @param memoryIsShort whether the account nears its bound; the window is then small */
+    synchronized boolean isFull(boolean memoryIsShort) {
+        return openBytes >= (memoryIsShort ? SMALL_WINDOW_BYTES : WINDOW_BYTES);
+    }
+
+    /** Ends a publisher's pause once a quarter of the window is answered. */
+    synchronized void resumeLater(ReadPause pause) {
+        resumeBelow = Math.clamp(openBytes, SMALL_WINDOW_BYTES, WINDOW_BYTES) * 3 / 4;
+        paused.add(pause);
     }
 
     public synchronized boolean hasOpenRequests() {

@@ -55,23 +55,28 @@ final class StreamSender {
             return false;
         }
         boolean fits = memory.tryChargeSpare(ClientRequest.bytesOf(message));
-        if (!fits && queue.mayBypass(now)) {
+        if (queue.isFull(!fits || memory.isShortOfSpare())) {
+            queue.resumeLater(message.pausePublisher());
+        }
+        // Nobody would hear a refusal without a reply subject, so a silent leader is the better chance.
+        if (!fits && (queue.mayBypass(now) || (message.replySlice().isEmpty() && !queue.hasUnsent()))) {
             return false;
         }
         ClientRequest request = new ClientRequest(this, message, kind, policy);
         RequestId id = fits ? queue.add(request, now) : null;
         if (id != null && route != null) {
-            router.leaders().toOthers(message, stream, OTHERS, route, ResendMark.FIRST.encode(id));
+            request.reachedOthers =
+                    router.leaders().toOthers(message, stream, OTHERS, route, ResendMark.FIRST.encode(id));
         } else {
             if (id != null) {
                 MarkedMessages.toLeader(router, message, stream, id, localAnswers);
             }
-            router.leaders().toOthers(message, stream, OTHERS, null, null);
+            request.reachedOthers = router.leaders().toOthers(message, stream, OTHERS, null, null);
         }
         if (!fits) {
+            account.graph().lane(router.lane()).unrouted++;
             request.refuse();
         }
-        queue.slowDown(message);
         return true;
     }
 
@@ -105,7 +110,10 @@ final class StreamSender {
     }
 
     void resend(Envelope message, RequestId id) {
-        if (route == null) {
+        Target taker = router.leaders().streamOf(message);
+        if (taker == null || !taker.key().equals(stream.key())) {
+            localAnswers.accept(AnswerBatch.of(id, AnswerBatch.Outcome.NO_SUBSCRIBER));
+        } else if (route == null) {
             MarkedMessages.toLeader(router, message, stream, id, localAnswers);
         } else {
             router.leaders().toNode(message, route, ResendMark.RESENT.encode(id));

@@ -106,18 +106,19 @@ public final class LeaderRouter {
      * @param stream null for a message from another node
      * @param mark tells a node to leave JetStream out
      * @param leader the route to the leader's node, or null if it gets no {@code leaderMark} now
+     * @return whether it reached anybody but the other nodes of the cluster
      */
-    public void toOthers(Envelope message, Target stream, byte[] mark, RemoteServer leader, byte[] leaderMark) {
+    public boolean toOthers(Envelope message, Target stream, byte[] mark, RemoteServer leader, byte[] leaderMark) {
         DeliveryPlan plan = plan(message);
         if (!Router.prepare(message)) {
-            return;
+            return false;
         }
-        deliverHere(message, plan, stream, false);
+        int reached = deliverHere(message, plan, stream, false);
         if (plan.links.length > 0) {
-            router.leaves.deliver(message, plan);
+            reached += router.leaves.deliver(message, plan);
         }
         if (leader == null && plan.nodes.length == 0) {
-            return;
+            return reached > 0;
         }
         Router.prepareForServers(message);
         int leaderPlace = plan.nodes.length;
@@ -126,12 +127,14 @@ public final class LeaderRouter {
             if (leader != null && isNode(server, leader.serverName())) {
                 leaderPlace = i;
             } else if (isWanted(message, plan, i)) {
-                send(message, server, i, isMember(server, stream) ? mark : null);
+                boolean member = isMember(server, stream);
+                reached += send(message, server, i, member ? mark : null) && !member ? 1 : 0;
             }
         }
         if (leader != null) {
             send(message, leader, leaderPlace, leaderMark);
         }
+        return reached > 0;
     }
 
     /**

@@ -83,6 +83,8 @@ public final class SourceViews {
         StreamLeader leader = StreamLeader.of(stream);
         SourceLinks links = leader == null ? null : leader.feature(SourceLinks.class);
         Progress progress = links == null ? null : links.progress(source.key());
-        return progress == null ? new Progress(false, 0, 0, Long.MIN_VALUE, -1, Stall.ofConfig(stream.config())) : progress;
+        return progress == null
+                ? new Progress(false, 0, 0, Long.MIN_VALUE, -1, Stall.ofConfig(stream.config()))
+                : progress;
     }
 }

@@ -63,11 +63,11 @@ final class PublishReplies {
         }
     }
 
-    private void answer(PublishCommand command, byte[] headers, byte[] payload) {
+    private void answer(PublishCommand command, Outcome outcome, byte[] headers, byte[] payload) {
         if (command.numbered() == null) {
             send(command.reply(), headers, payload);
         } else if (wanted(command.reply())) {
-            command.numbered().answer(headers, payload);
+            command.numbered().answer(outcome, headers, payload);
         } else {
             command.numbered().answer(Outcome.DONE);
         }
@@ -84,6 +84,7 @@ final class PublishReplies {
         } else if (wanted(command.reply()) || command.numbered() != null) {
             answer(
                     command,
+                    Outcome.STORED,
                     Headers.NONE,
                     result.total == null
                             ? pubAcks.accepted(result.sequence, result.duplicate)
@@ -181,17 +182,17 @@ final class PublishReplies {
 
     private void sendRefusal(PublishCommand command, byte[] headers, ApiError error) {
         if (wanted(command.reply())) {
-            answer(command, headers, pubAcks.refused(error));
+            answer(command, Outcome.REFUSED, headers, pubAcks.refused(error));
         } else {
             refusedUnheard();
-            answer(command, Headers.NONE, Headers.NONE);
+            answer(command, Outcome.REFUSED, Headers.NONE, Headers.NONE);
         }
     }
 
     /** Ends a resent publish that is too late to be stored. Its publisher is told only if it surely was not stored. */
     void withoutOutcome(PublishCommand command) {
         if (command.seen() == RecentPublishes.Unrecorded.OVERTAKEN) {
-            answer(command, NOT_TAKEN, Headers.NONE);
+            answer(command, Outcome.REFUSED, NOT_TAKEN, Headers.NONE);
         } else {
             command.numbered().answer(Outcome.DONE);
         }

@@ -49,7 +49,6 @@ public final class StreamLeader implements StreamEvents {
     private final Ownership ownership;
     private final PublishPipeline publishes;
     private final StreamSubscriptions subscriptions;
-    private final NumberedRequests numbered;
     private final LedConsumers consumers;
     private final DeferredCleanup cleanup;
     private final ExpiryTimer expiry;
@@ -93,8 +92,9 @@ public final class StreamLeader implements StreamEvents {
         this.ownership = new Ownership(machine.phase());
         this.publishes =
                 new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
-        this.numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
-        this.subscriptions = new StreamSubscriptions(account, group, requests, (StreamHandler) publishes::receive);
+        var numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
+        this.subscriptions =
+                new StreamSubscriptions(account, group, numbered, requests, (StreamHandler) publishes::receive);
         this.expiry = new ExpiryTimer(group, machine);
         this.cleanup = new DeferredCleanup(group, machine);
         this.consumers =
@@ -214,12 +214,6 @@ public final class StreamLeader implements StreamEvents {
         cleanup.start();
         expiry.start();
         startFeatures();
-        // The replica subscribes to direct gets later in this turn.
-        group.loopContext().defer(() -> {
-            if (serving) {
-                numbered.start();
-            }
-        });
     }
 
     private void startFeatures() {
@@ -250,7 +244,6 @@ public final class StreamLeader implements StreamEvents {
     }
 
     void stopListening() {
-        numbered.stop();
         subscriptions.none();
     }
 
@@ -284,7 +277,6 @@ public final class StreamLeader implements StreamEvents {
     /** @param reason the status that waiting pulls get */
     private void stopParts(String reason) {
         serving = false;
-        numbered.stop();
         features.stop();
         consumers.stop(reason);
         cleanup.stop();

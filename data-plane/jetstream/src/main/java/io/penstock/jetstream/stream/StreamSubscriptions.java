@@ -7,6 +7,7 @@ import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -29,6 +30,7 @@ public final class StreamSubscriptions {
     private final Interest publishers;
     private final Interest readers;
     private final Interest flowControl;
+    private final NumberedRequests numbered;
     private final RequestHandler requests;
     private final InternalHandler publishes;
 
@@ -36,11 +38,16 @@ public final class StreamSubscriptions {
     private String name;
 
     StreamSubscriptions(
-            AccountContext account, GroupContext group, RequestHandler requests, InternalHandler publishes) {
+            AccountContext account,
+            GroupContext group,
+            NumberedRequests numbered,
+            RequestHandler requests,
+            InternalHandler publishes) {
         this.account = account;
         this.publishers = new Interest(account, group, queue(account, "publish_"));
         this.readers = new Interest(account, group, queue(account, "read_"));
         this.flowControl = new Interest(account, group);
+        this.numbered = numbered;
         this.requests = requests;
         this.publishes = publishes;
     }
@@ -84,6 +91,7 @@ public final class StreamSubscriptions {
     /** Listens for publishes, pulls and flow control. */
     void all(StreamConfig config) {
         name = config.name();
+        numbered.start();
         Standing standing = account.remote().lead(config);
         publishers.only(handlers(standing.subjects()));
         if (!account.loopContext().distributed()) {
@@ -108,6 +116,7 @@ public final class StreamSubscriptions {
     }
 
     void onlyPublishes(List<String> subjects) {
+        numbered.stop();
         if (name != null) {
             account.shared().remote().release(name);
             name = null;

@@ -21,8 +21,12 @@ import java.util.function.Consumer;
 /** All that a promoted stream must share with its origin, part by part. It uses none of the code of cuts. */
 public final class TestingPicture {
     /** Every other kind is compared, whatever it declares. */
-    private static final Set<StateKind> OF_THE_PLACE =
-            EnumSet.of(StateKind.STANDBY, StateKind.RECENT_PUBLISHES, StateKind.IMPORT_PARTS, StateKind.MQTT_SESSIONS, StateKind.ARCHIVE);
+    private static final Set<StateKind> OF_THE_PLACE = EnumSet.of(
+            StateKind.STANDBY,
+            StateKind.RECENT_PUBLISHES,
+            StateKind.IMPORT_PARTS,
+            StateKind.MQTT_SESSIONS,
+            StateKind.ARCHIVE);
 
     private TestingPicture() {}
 

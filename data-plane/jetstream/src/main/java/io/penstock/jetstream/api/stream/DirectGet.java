@@ -58,9 +58,7 @@ public final class DirectGet {
             return;
         }
         if (linearizable && group.log() instanceof RaftGroup raft) {
-            var _ = raft.readIndex()
-                    .whenComplete(
-                            (index, failure) -> answerIf(failure == null && owns(group, call, tokens), call, tokens));
+            waitingGets.afterReadIndex(call, raft, () -> answerIf(owns(group, call, tokens), call, tokens));
         } else {
             group.read(() -> answerIf(!linearizable || owns(group, call, tokens), call, tokens));
         }

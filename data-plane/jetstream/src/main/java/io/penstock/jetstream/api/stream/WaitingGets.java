@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.stream;
 import io.penstock.broker.internal.ReadMarks;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.group.Freshness;
 import io.penstock.jetstream.group.GroupContext;
@@ -18,6 +19,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
@@ -135,6 +137,34 @@ final class WaitingGets {
                 answer.accept(call, tokens);
             } else if ((present != null && present.current()) || !sendOn(call)) {
                 answerAsReplica(call, tokens, name, need);
+            }
+        });
+    }
+
+    /** Runs {@code then} once this replica has all that was committed before the get, or refuses the get. */
+    void afterReadIndex(ApiCall call, RaftGroup raft, Runnable then) {
+        var _ = raft.readIndex().whenComplete((_, failure) -> {
+            if (failure == null) {
+                then.run();
+            } else {
+                await(call, null, () -> retryReadIndex(call, raft, then));
+            }
+        });
+    }
+
+    /** A read index can take longer than the get has left. */
+    private void retryReadIndex(ApiCall call, RaftGroup raft, Runnable then) {
+        GroupLoop loop = call.account().host().loop();
+        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+        long left = StreamLeaders.MAX_WAIT_NANOS - (loop.steady() - call.heard());
+        GroupLoop.Timer deadline = loop.schedule(Math.max(0, left) + 1, () -> confirmed.complete(false));
+        var _ = raft.readIndex().whenComplete((_, failure) -> confirmed.complete(failure == null));
+        var _ = confirmed.thenAccept(current -> {
+            deadline.cancel();
+            if (current) {
+                then.run();
+            } else {
+                await(call, null, () -> retryReadIndex(call, raft, then));
             }
         });
     }

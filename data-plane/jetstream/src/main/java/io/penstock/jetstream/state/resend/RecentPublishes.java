@@ -23,6 +23,7 @@ public final class RecentPublishes implements OptionalState {
     /** Bounds one sender's outcomes. A publish whose outcome was dropped for this gets no second answer. */
     static final long MAX_SENDER_BYTES = 4 << 20;
 
+    private static final long SILENT_NANOS = 120_000_000_000L;
     private static final int SENDER_BYTES = 160;
     private static final int RUN_BYTES = 64;
 
@@ -101,6 +102,13 @@ public final class RecentPublishes implements OptionalState {
     /** Records the outcome of a publish that was {@link Unrecorded#NEW}. */
     public void note(long senderId, long number, long oldestOpen, long now, Outcome outcome) {
         Sender sender = sender(senderId);
+        if (sender.newest == null) {
+            // A node has restarted. Its former senders keep their last number, in case the log's time has only jumped.
+            sortedIds().stream()
+                    .map(senders::get)
+                    .filter(other -> now - other.time > SILENT_NANOS)
+                    .forEach(other -> dropBefore(other, Long.MAX_VALUE));
+        }
         sender.time = now;
         sender.forgottenBelow = Math.max(sender.forgottenBelow, oldestOpen);
         Run run = sender.newest;
@@ -113,6 +121,10 @@ public final class RecentPublishes implements OptionalState {
         } else {
             add(sender, new Run(number, number, outcome));
         }
+        dropBefore(sender, oldestOpen);
+    }
+
+    private void dropBefore(Sender sender, long oldestOpen) {
         while (sender.runs.size() > 1
                 && (sender.runs.firstEntry().getValue().last < oldestOpen || sender.bytes > MAX_SENDER_BYTES)) {
             Run dropped = sender.runs.pollFirstEntry().getValue();

@@ -120,8 +120,8 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         }
 
         /** Has the sender pass this answer to the publisher. */
-        public void answer(byte[] headers, byte[] payload) {
-            attempt.add(id, Outcome.ANSWERED, headers, payload);
+        public void answer(Outcome outcome, byte[] headers, byte[] payload) {
+            attempt.add(id, outcome, headers, payload);
         }
     }
 
@@ -153,11 +153,15 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         this.term = group.replicated() ? group.log().term() : 0;
     }
 
-    /** Call once the stream has subscribed. */
+    /** Admits requests from the end of this turn on, when the stream has all its subscriptions. */
     public void start() {
         if (group.clustered()) {
             name = machine.config().name();
-            account.shared().receivers().put(name, this);
+            group.loopContext().defer(() -> {
+                if (name != null) {
+                    account.shared().receivers().put(name, this);
+                }
+            });
         }
     }
 
