@@ -41,6 +41,7 @@ public final class AnswerBatch {
 
     private final ByteWriter out = new ByteWriter(256);
 
+    @SuppressWarnings("EnumOrdinal") // The order of the outcomes is part of the protocol.
     public void add(RequestId id, Outcome outcome, byte[] headers, byte[] payload) {
         if (out.length() == 0) {
             out.int64(id.sender()).varint(id.generation());

@@ -62,6 +62,7 @@ public enum ResendMark {
         return out;
     }
 
+    @SuppressWarnings("EnumOrdinal") // The order of the kinds is part of the protocol.
     byte[] encode(RequestId id) {
         return encode(
                 2L * id.kind().ordinal() + (id.repeated() ? 1 : 0),

@@ -1,5 +1,6 @@
 package io.penstock.broker.resend;
 
+import java.util.Objects;
 import io.penstock.broker.internal.AnswerBatch;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders.Leader;
@@ -89,7 +90,7 @@ final class StreamSender {
             return false;
         }
         boolean local = current.node().equals(self);
-        boolean same = current.equals(leader);
+        boolean same = Objects.equals(current, leader);
         if (same && (local || (route != null && !route.isClosing()))) {
             return true;
         }
