@@ -7,6 +7,7 @@ import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ThreadedGroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.LinkOptions;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.TcpPeerLinks;
@@ -47,6 +48,9 @@ import java.util.function.Function;
 
 /** What makes this node's JetStream a member of a cluster: links to the other nodes, replicated logs, metadata. */
 final class ClusterPart implements ClusterJoin {
+    /** With the silence that precedes a probe, this outlasts a pause of three seconds. */
+    private static final long LONG_PROBE_MILLIS = 2_500;
+
     private static final int HALT_CODE = 70;
     private static final long ANSWER_SECONDS = 5;
     private static final long HAND_OVER_SECONDS = 5;
@@ -251,12 +255,12 @@ final class ClusterPart implements ClusterJoin {
 
             @Override
             public void silent(String peer) {
-                broker.cluster().doubt(peer);
+                broker.cluster().doubt(peer, probeMillis(version()));
             }
 
             @Override
             public void down(String peer) {
-                broker.cluster().doubt(peer);
+                broker.cluster().doubt(peer, probeMillis(version()));
             }
 
             @Override
@@ -265,6 +269,11 @@ final class ClusterPart implements ClusterJoin {
             }
         });
         node.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
+    }
+
+    /** Routes outlast a pause only if requests are resent. Otherwise a silent leader's interest swallows them meanwhile. */
+    private static long probeMillis(int clusterVersion) {
+        return ClusterFeature.RESENDS.isSupportedBy(clusterVersion) ? LONG_PROBE_MILLIS : ClusterView.PROBE_MILLIS;
     }
 
     void watchHealth(WatchedDisk watched, List<ThreadedGroupLoop> loops) {

@@ -265,7 +265,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
             var _ = CompletableFuture.allOf(gone).thenRun(() -> lane.loop.execute(() -> judge(route)));
             return;
         }
-        known.probe();
+        known.probe(PROBE_MILLIS);
         refuseName(route);
     }
 
@@ -564,11 +564,11 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     }
 
     @Override
-    public void doubt(String name) {
+    public void doubt(String name, long millis) {
         lane.loop.execute(() -> {
             RemoteNode node = named(name);
             if (node != null) {
-                node.probe();
+                node.probe(millis);
             }
         });
     }

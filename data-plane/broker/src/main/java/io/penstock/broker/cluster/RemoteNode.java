@@ -10,9 +10,6 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /** Another node and the connections to it. Changed by the mesh's thread alone; the connections are read by all. */
 final class RemoteNode {
-    /** With the silence that precedes a probe, routes outlast a pause of three seconds. */
-    private static final long PROBE_MILLIS = 2500;
-
     final String id;
     final String name;
     final RouteSlots slots;
@@ -74,7 +71,7 @@ final class RemoteNode {
     }
 
     /** Asks on each connection whether anybody is there, and closes those on which nobody answers in time. */
-    void probe() {
+    void probe(long millis) {
         for (RouteConnection connection : open()) {
             connection.onLoop(() -> {
                 long asked = System.nanoTime();
@@ -85,7 +82,7 @@ final class RemoteNode {
                                 connection.stale();
                             }
                         },
-                        PROBE_MILLIS,
+                        millis,
                         TimeUnit.MILLISECONDS);
             });
         }

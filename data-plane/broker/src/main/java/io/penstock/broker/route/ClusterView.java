@@ -4,6 +4,9 @@ import java.util.Map;
 
 /** The nodes this one has routes to. Safe from any thread. */
 public interface ClusterView {
+    /** The usual time that a doubted node has to answer. */
+    long PROBE_MILLIS = 1_000;
+
     /** What this node tells of itself. */
     NodeDescription self();
 
@@ -21,8 +24,8 @@ public interface ClusterView {
     /** Tells {@code listener} of the nodes that are there at once, then of each change. */
     void addListener(Listener listener);
 
-    /** Somebody has reason to think that a node is out of reach: its routes close unless it answers within a second. */
-    default void doubt(String name) {}
+    /** Somebody has reason to think that a node is out of reach: its routes close unless it answers in time. */
+    default void doubt(String name, long millis) {}
 
     /** Is told of nodes coming and going. Calls come from any thread, one at a time, and must not block. */
     interface Listener {

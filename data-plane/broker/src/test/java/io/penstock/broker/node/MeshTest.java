@@ -108,17 +108,21 @@ class MeshTest {
         try (TestingNodes.Node one = node("n1", 0);
                 TestingNodes.Node two =
                         node("n2", 0, local(one.broker().clusterAddress().getPort()));
+                RawClient paused = new RawClient(one.broker().clusterAddress().getPort());
                 RawClient silent = new RawClient(one.broker().clusterAddress().getPort())) {
             awaitPair(one, two);
             silent.send(route("NX", "x", "TEST"));
             ClusterView view = one.broker().cluster();
             TestingSide.await("the silent node", () -> view.nodes().containsKey("x"));
-            view.doubt("n2");
-            view.doubt("x");
-            view.doubt("nobody");
+            paused.send(route("NP", "p", "TEST"));
+            TestingSide.await("the paused node", () -> view.nodes().containsKey("p"));
+            view.doubt("p", 600_000);
+            view.doubt("n2", ClusterView.PROBE_MILLIS);
+            view.doubt("x", ClusterView.PROBE_MILLIS);
+            view.doubt("nobody", ClusterView.PROBE_MILLIS);
             assertThat(silent.untilClosed()).contains("-ERR 'Stale Connection'");
             TestingSide.await("it to be gone", () -> !view.nodes().containsKey("x"));
-            assertThat(view.nodes()).containsOnlyKeys("n2");
+            assertThat(view.nodes()).containsOnlyKeys("n2", "p");
         }
     }
 
