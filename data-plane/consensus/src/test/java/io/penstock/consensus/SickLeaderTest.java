@@ -2,6 +2,9 @@ package io.penstock.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.AbstractSet;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +89,39 @@ class SickLeaderTest {
         assertThat(sick.engine.heed(hang(false, List.of()))).isEmpty();
         assertThat(sick.engine.heed(hang(true, others.subList(0, 1)))).isEmpty();
         assertThat(sick.engine.heed(hang(true, others))).containsExactly("g");
+    }
+
+    @Test
+    void aLeaderThatIsReplacedWhileItResignsLeavesItsSuccessorAlone() {
+        RaftRig.Node next = rig.node(others.getLast());
+        sick.group.preferLeaders(others);
+        // The review reads this set after it has seen that it leads.
+        Set<String> stalling = new AbstractSet<>() {
+            @Override
+            public Iterator<String> iterator() {
+                if (healed.complete(null)) {
+                    CompletableFuture.completedFuture(next.name)
+                            .thenComposeAsync(sick.group::transferLeadership, sick.loop)
+                            .join();
+                    rig.commit(2);
+                    rig.untilAllHave(2);
+                }
+                return Collections.emptyIterator();
+            }
+
+            @Override
+            public int size() {
+                return 0;
+            }
+        };
+        sick.engine.heed(new Fitness("it hangs", false, Set.copyOf(others), stalling));
+        long term = next.group.term();
+        sick.engine.heed(Fitness.ALL_WELL);
+        for (int number = 3; number < 20; number++) {
+            rig.commit(number);
+        }
+
+        assertThat(next.group.term()).isEqualTo(term);
     }
 
     @Test

@@ -68,6 +68,8 @@ final class Resignation {
 
     /** Returns whether this replica hangs and leaves the group's requests to others. Never waits. */
     boolean review(Fitness fitness, List<String> ranked, long now) {
+        // The term is read first. An offer in the term of a later leader would break that leader's lease.
+        long term = state.savedTerm();
         boolean leads = engine.leads();
         if (heard || leads) {
             heard = false;
@@ -83,7 +85,6 @@ final class Resignation {
         if (!fitness.hangs()) {
             return false;
         }
-        long term = state.savedTerm();
         if (leads && term != resignedTerm && canElect(successors(fitness, ranked, now), fitness)) {
             resign(term, fitness);
         }
