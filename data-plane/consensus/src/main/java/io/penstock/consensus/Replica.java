@@ -11,6 +11,7 @@ package io.penstock.consensus;
  * @param lastSeenNanos nanoseconds since it was last heard, 0 for this node itself; -1 when never or not known
  * @param offline whether its node cannot be reached from here
  * @param snapshot null unless it is fetching one; only the leader knows
+ * @param avoided whether its node is sick or was so lately, and therefore refuses to lead
  */
 public record Replica(
         String node,
@@ -20,7 +21,8 @@ public record Replica(
         long lag,
         long lastSeenNanos,
         boolean offline,
-        SnapshotProgress snapshot) {
+        SnapshotProgress snapshot,
+        boolean avoided) {
     public Replica(
             String node,
             boolean voter,
@@ -29,6 +31,11 @@ public record Replica(
             long lag,
             long lastSeenNanos,
             boolean offline) {
-        this(node, voter, leader, current, lag, lastSeenNanos, offline, null);
+        this(node, voter, leader, current, lag, lastSeenNanos, offline, null, false);
+    }
+
+    /** Whether the leader can transfer to this replica now. */
+    public boolean canTakeOver() {
+        return voter && !leader && current && !offline && !avoided;
     }
 }

@@ -11,7 +11,6 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
-import io.penstock.jetstream.cluster.health.Ailment;
 import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -66,11 +65,8 @@ final class JetStreamMonitor implements JetStreamSource {
     @Override
     public String problem() {
         String problem = jetStream.problem();
-        Ailment ailment = cluster == null ? Ailment.NONE : cluster.health().ailment();
-        if (problem == null && ailment != Ailment.NONE) {
-            return "this node is sick: " + ailment.cause();
-        }
-        return problem != null || cluster == null
+        // A node that hangs may not answer. Its health names the cause.
+        return problem != null || cluster == null || cluster.health().ailment().isHang()
                 ? problem
                 : cluster.ask(ClusterReports::problem, "JetStream gives no answer");
     }

@@ -7,6 +7,8 @@ import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ThreadReference;
 import com.sun.jdi.VirtualMachine;
 import com.sun.jdi.connect.AttachingConnector;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
 import io.penstock.jetstream.cluster.health.Ailment;
 import io.penstock.testkit.FreePorts;
 import io.penstock.testkit.Programs;
@@ -115,6 +117,7 @@ class SickNodeWireTest {
         assertThat(node.get("metrics").body())
                 .contains("penstock_node_sick{cause=\"" + ailment.name().toLowerCase(Locale.ROOT) + "\"} 1");
         assertThat(node.get("healthz?js-server-only=1").statusCode()).isEqualTo(200);
+        assertThat(node.get("healthz?js-enabled-only=1").statusCode()).isEqualTo(200);
         assertThat(node.get("healthz?joined=1").statusCode()).isEqualTo(200);
     }
 
@@ -164,6 +167,37 @@ class SickNodeWireTest {
         assertTheOthersTakeOver(call == SlowDisk.Call.READ ? Ailment.READS_HANG : Ailment.WRITES_HANG);
         disks.get(sick).heal();
         assertItCatchesUp();
+
+        String back = "{'placement':{'preferred':'n" + sick + "'}}";
+        assertThat(client.request("$JS.API.STREAM.LEADER.STEPDOWN.S", null, back, ANSWER)
+                        .toString())
+                .contains("has no replica that could lead");
+        assertThat(nodes.ask(well, "META.LEADER.STEPDOWN", back.replace('\'', '"'))
+                        .toString())
+                .contains("no suitable peers");
+    }
+
+    /** An idle leader's loop does not wait for the disk, so it announces itself until it resigns. */
+    @Test
+    void aJavaWorkerIsToldToPullAgain() throws Exception {
+        start(false);
+        publisher.close();
+        client.require(
+                "CONSUMER.CREATE.S.c",
+                "{'stream_name':'S','config':{'durable_name':'c','ack_policy':'explicit',"
+                        + "'deliver_policy':'by_start_sequence','opt_start_seq':1000000}}");
+        Subscription inbox = client.nats().subscribe("worker");
+        client.nats().publish("$JS.API.CONSUMER.MSG.NEXT.S.c", "worker", TestingSites.bytes("1000"));
+        client.await("CONSUMER.INFO.S.c", "/num_waiting", "1");
+
+        disks.get(sick).hang(SlowDisk.Call.SYNC);
+
+        Message status;
+        do {
+            status = inbox.nextMessage(ANSWER);
+            assertThat(status).as("a status with counts").isNotNull();
+        } while (!status.hasHeaders());
+        assertThat(status.getHeaders().keySet()).contains("Nats-Pending-Messages");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
@@ -45,11 +46,13 @@ public final class ClusterLeaders implements StreamLeaders {
     private final GroupLeaders groups;
     private volatile Cache cache = new Cache(null, Map.of());
 
-    public ClusterLeaders(GroupHosts hosts, MetaMachine machine, PeerLinks links, ClusterTraffic traffic) {
+    public ClusterLeaders(
+            GroupHosts hosts, MetaMachine machine, PeerLinks links, ClusterTraffic traffic, NodeHealth health) {
         this.hosts = hosts;
         this.machine = machine;
         this.traffic = traffic;
-        this.groups = new GroupLeaders(links, hosts.control().loop()::steady, this::reportLostPulls);
+        this.groups =
+                new GroupLeaders(links, hosts.control().loop()::steady, health::mayHaveResigned, this::reportLostPulls);
     }
 
     /** Call before any replicated group starts. */
@@ -113,7 +116,7 @@ public final class ClusterLeaders implements StreamLeaders {
         return stream;
     }
 
-    /** A leader that hangs cannot tell the clients whose pulls it has. */
+    /** A leader that hangs cannot tell the clients whose pulls it has, and the Java client ignores a leader's own status. */
     private void reportLostPulls(String group) {
         Map<String, List<String>> byAccount = new HashMap<>();
         for (StreamAssignment stream : machine.state().groupStreams(group).all()) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Tells all nodes who leads each Raft group. A leader announces itself from its group's loop while it holds the lease.
@@ -30,14 +31,19 @@ final class GroupLeaders {
 
     private final PeerLinks links;
     private final LongSupplier steady;
-    private final Consumer<String> replacedSilently;
+    private final Predicate<String> hung;
+    private final Consumer<String> lost;
     private final Map<String, Heard> byGroup = new ConcurrentHashMap<>();
 
-    /** @param replacedSilently gets a group whose leader was replaced after it fell silent */
-    GroupLeaders(PeerLinks links, LongSupplier steady, Consumer<String> replacedSilently) {
+    /**
+     * @param hung selects the nodes that resign without a planned transfer
+     * @param lost gets a group that has a leader again, if the last one did not hand over
+     */
+    GroupLeaders(PeerLinks links, LongSupplier steady, Predicate<String> hung, Consumer<String> lost) {
         this.links = links;
         this.steady = steady;
-        this.replacedSilently = replacedSilently;
+        this.hung = hung;
+        this.lost = lost;
         links.serve(CHANNEL, notice -> {
             ByteReader in = new ByteReader(notice.payload());
             heard(new Leader(in.text(), notice.peer(), in.varint()));
@@ -75,8 +81,8 @@ final class GroupLeaders {
             return;
         }
         boolean same = before != null && before.leader.equals(leader);
-        if (before != null && !before.leader.node().equals(leader.node()) && now - before.at > SILENT_NANOS) {
-            replacedSilently.accept(leader.group());
+        if (before != null && !same && (now - before.at > SILENT_NANOS || hung.test(before.leader.node()))) {
+            lost.accept(leader.group());
         }
         byGroup.put(leader.group(), new Heard(same ? before.leader : leader, now));
     }

@@ -165,7 +165,7 @@ public final class ClusterNode implements ClusterMember {
         hosts.catalog(api.catalog());
         new UnservedItems(hosts, machine, rpc).register();
         hosts.groups().holdClientsWith(new ClusterHolds(hosts, machine, rpc, traffic));
-        new ClusterLeaders(hosts, machine, links, traffic).register();
+        new ClusterLeaders(hosts, machine, links, traffic, health).register();
         hosts.census(new ClusterCensus(hosts, machine, rpc, parts.usage()));
         hosts.accounts().elsewhere(parts.usage()::elsewhere);
         hosts.groups().reach((node, request) -> links.request(node, STREAMS, request, STREAMS_TIMEOUT));

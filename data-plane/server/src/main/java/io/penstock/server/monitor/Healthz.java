@@ -1,6 +1,7 @@
 package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.cluster.health.Ailment;
 import io.penstock.server.json.Nodes;
 
 /** {@code /healthz}: whether the server does what it is for. The answer comes with a code, like that of HTTP. */
@@ -91,6 +92,12 @@ final class Healthz {
                 && !query.flag("js-meta-only", "js-meta-only");
         if (!streamsToo) {
             return null;
+        }
+        // Charts for NATS probe liveness with js-enabled-only, so sickness there could restart a whole cluster.
+        Ailment ailment =
+                jetStream.health() == null ? Ailment.NONE : jetStream.health().ailment();
+        if (ailment != Ailment.NONE) {
+            return new Failure(UNAVAILABLE, "JETSTREAM", "", "", "", "this node is sick: " + ailment.cause());
         }
         String clock = jetStream.clock().problem();
         if (clock != null) {

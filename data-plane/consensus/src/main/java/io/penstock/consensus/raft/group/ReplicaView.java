@@ -33,10 +33,8 @@ final class ReplicaView {
 
     /** The first in rank of the other voters that are up to date and well; empty when there is none. */
     String successor(List<String> order) {
-        List<Replica> candidates = replicas().stream()
-                .filter(replica -> replica.voter() && replica.current() && !replica.offline() && !replica.leader())
-                .filter(replica -> !state.isAvoided(replica.node()))
-                .toList();
+        List<Replica> candidates =
+                replicas().stream().filter(Replica::canTakeOver).toList();
         return order.stream()
                 .filter(rankedNode ->
                         candidates.stream().anyMatch(replica -> replica.node().equals(rankedNode)))
@@ -46,9 +44,10 @@ final class ReplicaView {
 
     private Replica describe(String replica, boolean voter) {
         boolean leads = replica.equals(group.leader());
+        boolean avoided = state.isAvoided(replica);
         if (replica.equals(node.name())) {
             boolean current = group.role() == Role.LEADER || !group.leader().isEmpty();
-            return new Replica(replica, voter, leads, current, 0, 0, false);
+            return new Replica(replica, voter, leads, current, 0, 0, false, null, avoided);
         }
         boolean offline = !node.links().up(replica);
         FollowerProgress follower = group.role() == Role.LEADER ? engine.follower(replica) : null;
@@ -62,7 +61,8 @@ final class ReplicaView {
                     -1,
                     age,
                     offline,
-                    follower == null ? null : follower.snapshot());
+                    follower == null ? null : follower.snapshot(),
+                    avoided);
         }
         long age = follower.silentNanos(System.nanoTime());
         long lag = Math.max(0, group.lastIndex() - follower.lastIndex());
@@ -70,6 +70,6 @@ final class ReplicaView {
         // Commits do not wait for a learner, so under steady writes it may never have the very last one.
         boolean caughtUp = follower.lastIndex() >= engine.committedIndex() || (!voter && follower.keepsUp());
         return new Replica(
-                replica, voter, leads, heard && !offline && caughtUp, lag, age, offline, follower.snapshot());
+                replica, voter, leads, heard && !offline && caughtUp, lag, age, offline, follower.snapshot(), avoided);
     }
 }

@@ -213,8 +213,7 @@ public final class SystemApi {
         List<String> fit = new ArrayList<>();
         for (Replica replica : machine.log().replicas()) {
             NodeEntry node = machine.state().node(replica.node());
-            boolean able =
-                    node != null && replica.voter() && !replica.leader() && replica.current() && !replica.offline();
+            boolean able = node != null && replica.canTakeOver();
             boolean wanted = able
                     && (placement.preferred().isEmpty() || placement.preferred().equals(node.name()))
                     && (placement.cluster().isEmpty() || placement.cluster().equals(settings.cluster()))

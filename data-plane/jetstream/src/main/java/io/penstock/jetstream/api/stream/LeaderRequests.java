@@ -109,7 +109,7 @@ public final class LeaderRequests {
             return "";
         }
         return raft.replicas().stream()
-                .filter(r -> r.voter() && !r.leader() && !r.offline() && r.current() && !elsewhere)
+                .filter(r -> r.canTakeOver() && !elsewhere)
                 .map(Replica::node)
                 .filter(n -> preferred.isEmpty() || n.equals(preferred))
                 .filter(n -> tagged(group.assignments().tags(n), placement.tags()))

@@ -55,7 +55,7 @@ public final class StepDowns {
             return CompletableFuture.completedFuture(successor);
         }
         List<String> able = raft.replicas().stream()
-                .filter(r -> r.voter() && !r.leader() && !r.offline())
+                .filter(r -> r.voter() && !r.leader() && !r.offline() && !r.avoided())
                 .sorted(Comparator.comparing(r -> !r.current()))
                 .map(Replica::node)
                 .filter(node -> successor.isEmpty() || node.equals(successor))

@@ -40,6 +40,8 @@ final class Diagnosis {
     private long peakAt;
     private long quickAt;
     private long avoidedUntil;
+    private Ailment diskHang = Ailment.NONE;
+    private long diskBlamedUntil;
 
     Verdict judge(long now, Vitals own, Map<String, Heard> peers) {
         long wait = own.longestWait();
@@ -60,7 +62,7 @@ final class Diagnosis {
         Ailment ailment = Ailment.NONE;
         Set<String> responsive = new HashSet<>();
         if (wait >= HANG_MILLIS + excess * 1_000 / LOAD_PER_EXTRA_SECOND) {
-            ailment = hang(own);
+            ailment = hang(own, now);
             peers.forEach((name, peer) -> {
                 long delay = peer.report().waitMillis() + now - peer.at();
                 if (!peer.report().ailment().isHang() && delay * HANG_FACTOR < wait) {
@@ -91,11 +93,13 @@ final class Diagnosis {
         return probeMillis >= SLOW_PROBE_MILLIS && quicker * 2 > peers.size();
     }
 
-    /** A loop may be waiting for the disk, so the disk is named first. */
-    private static Ailment hang(Vitals own) {
-        if (own.disk().writeMillis() >= HANG_MILLIS / 2) {
-            return Ailment.WRITES_HANG;
+    /** A loop may be waiting for the disk, so the disk is named first, and for a moment after it has returned. */
+    private Ailment hang(Vitals own, long now) {
+        boolean writes = own.disk().writeMillis() >= HANG_MILLIS / 2;
+        if (writes || own.disk().readMillis() >= HANG_MILLIS / 2) {
+            diskHang = writes ? Ailment.WRITES_HANG : Ailment.READS_HANG;
+            diskBlamedUntil = now + HANG_MILLIS;
         }
-        return own.disk().readMillis() >= HANG_MILLIS / 2 ? Ailment.READS_HANG : Ailment.LOOP_HANGS;
+        return now < diskBlamedUntil ? diskHang : Ailment.LOOP_HANGS;
     }
 }

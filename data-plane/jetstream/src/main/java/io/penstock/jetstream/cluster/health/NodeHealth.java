@@ -138,6 +138,12 @@ public final class NodeHealth {
         return avoided.containsKey(node);
     }
 
+    /** Whether a node hangs or is recovering. A slow node makes planned transfers instead. */
+    public boolean mayHaveResigned(String node) {
+        Ailment ailment = avoided.get(node);
+        return ailment != null && ailment != Ailment.SLOW_DISK;
+    }
+
     public boolean avoidsSelf() {
         return own.avoided();
     }

@@ -18,7 +18,7 @@ public record LocalGroup(RaftGroup log, GroupLoop loop) {
     /** The other voters that could lead at once. Only the leader knows of any. */
     public List<String> successors() {
         return log.replicas().stream()
-                .filter(r -> r.voter() && !r.leader() && r.current() && !r.offline())
+                .filter(Replica::canTakeOver)
                 .map(Replica::node)
                 .toList();
     }

@@ -123,7 +123,7 @@ public final class ReplicaReconciler {
         }
         for (String node : voters) {
             Replica replica = find(replicas, node);
-            if (replica != null && replica.voter() && replica.current() && !replica.offline()) {
+            if (replica != null && replica.canTakeOver()) {
                 return new Step.HandOver(node);
             }
         }

@@ -53,6 +53,13 @@ class ReplicaReconcilerTest {
     }
 
     @Test
+    void handsOverToNoSickNode() {
+        List<Replica> replicas = new ArrayList<>(WHOLE);
+        replicas.set(1, new Replica("b", true, false, true, 0, 0, false, null, true));
+        assertThat(next(List.of("b", "c"), replicas)).isEqualTo(new Step.HandOver("c"));
+    }
+
+    @Test
     void handsOverBeforeTheLeaderLeaves() {
         assertThat(next(List.of("b", "c"), WHOLE)).isEqualTo(new Step.HandOver("b"));
     }
