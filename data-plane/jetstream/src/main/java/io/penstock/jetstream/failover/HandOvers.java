@@ -7,7 +7,9 @@ import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 final class HandOvers {
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
-    /** After so many failures in a row it does not wait for a while, because an ageing standby would lose more. */
+    /** After so many failures in a row it does not wait for that standby for a while, because an ageing standby would lose more. */
     private static final int MAX_FAILURES = 3;
 
     private static final long EXEMPT_NANOS = 60_000_000_000L;
@@ -26,8 +28,11 @@ final class HandOvers {
     private final StreamLeader stream;
     private final StreamMachine machine;
     private final StreamLookup streams;
-    private int failures;
-    private long exemptUntil = Long.MIN_VALUE;
+
+    /** By the receiver's standby. An entry goes when that answers or does not exist any more. */
+    private final Map<String, Integer> failures = new HashMap<>();
+
+    private final Map<String, Long> exemptUntil = new HashMap<>();
 
     HandOvers(StreamLeader stream) {
         this.stream = stream;
@@ -38,10 +43,12 @@ final class HandOvers {
     /** Runs {@code next} when the cut with these consumers may be committed, or ends the round. */
     void await(Round round, List<ConsumerState> changed, List<ConsumerState> deleted, Runnable next) {
         StreamConfig origin = machine.features().standby().config();
-        if (origin == null || stream.group().loop().steady() < exemptUntil) {
+        if (origin == null) {
             next.run();
             return;
         }
+        failures.keySet().removeIf(name -> !streams.exists(name));
+        exemptUntil.values().removeIf(until -> until <= stream.group().loop().steady());
         Stream<StreamConfig> receivers = Stream.concat(
                         changed.stream().filter(this::storedDeadLetters), deleted.stream())
                 .map(consumer -> consumer.features().deadLetterSubject())
@@ -61,7 +68,7 @@ final class HandOvers {
                 round,
                 receivers
                         .flatMap(streams::standbysOf)
-                        .filter(name -> !name.equals(stream.name()))
+                        .filter(name -> !name.equals(stream.name()) && !exemptUntil.containsKey(name))
                         .distinct()
                         .toList(),
                 next);
@@ -79,18 +86,18 @@ final class HandOvers {
 
     private void ask(Round round, List<String> standbys, Runnable next) {
         if (standbys.isEmpty()) {
-            failures = 0;
             next.run();
             return;
         }
         round.call(standbys.getFirst(), FailoverService.copyNow(), TIMEOUT_NANOS, reply -> {
             if (reply.isOk()) {
+                failures.remove(standbys.getFirst());
                 ask(round, standbys.subList(1, standbys.size()), next);
                 return;
             }
-            if (++failures == MAX_FAILURES) {
-                failures = 0;
-                exemptUntil = stream.group().loop().steady() + EXEMPT_NANOS;
+            if (failures.merge(standbys.getFirst(), 1, Integer::sum) == MAX_FAILURES) {
+                failures.remove(standbys.getFirst());
+                exemptUntil.put(standbys.getFirst(), stream.group().loop().steady() + EXEMPT_NANOS);
             }
             round.fail("it waits for the mirror " + standbys.getFirst() + ": " + reply.error());
         });
