@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an exact copy must not copy. */
@@ -71,8 +72,8 @@ class StandbySafetyTest extends TestingFailover {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 2})
-    void anOriginThatHasGoneBackStopsItsStandby(int publishedSince) {
+    @CsvSource({"0,false", "2,false", "2,true"})
+    void anOriginThatHasGoneBackStopsItsStandby(int publishedSince, boolean removed) {
         mirrored("S", "");
         publish(west, 1, 1);
         settle();
@@ -87,8 +88,36 @@ class StandbySafetyTest extends TestingFailover {
         westRegion.restart();
         regions.run(20 * SECOND);
         publish(west, 2, 1 + publishedSince);
+        if (removed) {
+            west.ok("STREAM.PURGE.S", "");
+        }
         regions.heal();
         assertStopped("lost its latest messages", "1");
+    }
+
+    @Test
+    void aMemoryOriginThatMovesKeepsItsStandby() {
+        TestingNodes nodes = new TestingNodes(1);
+        nodes.create("S", "'subjects':['s.>'],'storage':'memory'".replace('\'', '"'));
+        nodes.create("M", mirrorOf("S").replace('\'', '"'));
+        // The stream takes its identity from the start of a node that is younger than it.
+        nodes.crash("n3", false);
+        nodes.restart("n3");
+        nodes.cluster.run(10 * SECOND);
+        var single =
+                nodes.stream("S").machine().config().toBuilder().numReplicas(1).build();
+        for (String group : List.of("solo:n1", "solo:n3")) {
+            nodes.publish("s.a", "x", group);
+            nodes.cluster.run(6 * SECOND);
+            nodes.assign("S", single, nodes.group("S"), group);
+            nodes.cluster.pollUntil(() -> !nodes.moving("S"), 60 * SECOND);
+            nodes.cluster.run(6 * SECOND);
+        }
+        nodes.publish("s.a", "x", "last");
+        nodes.cluster.run(6 * SECOND);
+        assertThat(nodes.stream("S").identitySince())
+                .isGreaterThan(nodes.stream("S").machine().created());
+        assertThat(nodes.stream("M").machine().store().state().messages()).isEqualTo(3);
     }
 
     @Test
@@ -191,6 +220,24 @@ class StandbySafetyTest extends TestingFailover {
         terminate(west);
         publish(west, 2, 2);
         regions.run(20 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+        assertThat(east.info("NEXT_M").at("/failover/error").asText()).isNotEmpty();
+        assertThat(payloads(westRegion, "NEXT")).containsExactly("1");
+    }
+
+    @Test
+    void oneStandbyThatStaysBehindDoesNotEndTheWaitForOthers() {
+        queueWithDeadLetters();
+        north.stream("AWAY", mirrorOf("NEXT"));
+        regions.cut(regions.get(1));
+        terminate(west);
+        publish(west, 2, 2);
+        regions.run(15 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+        deafen("NEXT");
+        terminate(west);
+        regions.run(4 * SECOND);
+        assertThat(payloads(westRegion, "S")).isEmpty();
         assertThat(payloads(eastRegion, "M")).containsExactly("2");
     }
 

@@ -6,6 +6,7 @@ import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -176,6 +177,59 @@ class StandbyStateTest extends TestingFailover {
         promote();
         assertThat(payloads(eastRegion, "M")).containsExactly("4", "5", "6", "8");
         assertThat(work(east, "S.c", 9)).containsExactly("8");
+    }
+
+    @Test
+    void theFirstCutKeepsWhatAnOlderOriginHadPurgedOrDeleted() {
+        regions.gateways.olderOrigins = true;
+        mirrored("S", "");
+        publish(west, 1, 5);
+        settle();
+        west.ok("STREAM.PURGE.S", "{'seq':3}");
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':4,'no_erase':true}");
+        regions.gateways.olderOrigins = false;
+        settle();
+        eastRegion.restart();
+        settle();
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':5,'no_erase':true}");
+        promote();
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void largeRemovalsPassOverExtraHistoryUntilTheOriginBecomesAQueue() {
+        mirrored("S", ",'max_msgs':20000");
+        for (int i = 0; i < 10_000; i++) {
+            west.client.publish("s." + i % 2, null, new byte[0], new byte[1]);
+            regions.loop.runAll();
+        }
+        west.consumer("S", "c", "");
+        settle();
+        west.ok("STREAM.PURGE.S", "{'seq':5001}");
+        west.ok("STREAM.PURGE.S", "{'filter':'s.0'}");
+        settle();
+        assertThat(east.messages("M")).isEqualTo(7_500);
+        west.ok("STREAM.UPDATE.S", config("S", "'subjects':['s.>'],'retention':'interest'"));
+        settle();
+        assertThat(east.messages("M")).isEqualTo(2_500);
+        assertThat(east.info("M").at("/failover/gap").asLong()).isZero();
+    }
+
+    @Test
+    void cutsGoOnWhileHistoryExpiresFasterThanTheLogCommits() {
+        west.stream("S", "'subjects':['s.>'],'max_age':" + 5 * SECOND);
+        east.stream("M", mirrorOf("S") + ",'max_age':" + 10 * SECOND);
+        settle();
+        for (int i = 0; i < 145; i++) {
+            west.client.publish("s.a", null, new byte[0], new byte[1]);
+            regions.run(SECOND / 10);
+            // The log commits what has waited, and holds the next record.
+            eastRegion.log.release();
+            StreamLeader.of(machine(eastRegion, "M")).group().loop().execute(eastRegion.log::hold);
+            regions.loop.runAll();
+        }
+        assertThat(machine(eastRegion, "M").features().standby().cut().last()).isGreaterThan(130);
+        assertThat(machine(eastRegion, "M").store().state().firstSequence()).isGreaterThan(15);
     }
 
     @Test

@@ -33,6 +33,7 @@ final class CutFeed {
     private final StreamLeader stream;
     private final StreamMachine machine;
     private final GroupLoop loop;
+    private final Provenance.Leader leader;
     private final long session;
     private final RemovalLog removals;
 
@@ -50,7 +51,8 @@ final class CutFeed {
     /** Messages of the standby above this sequence came from another feed, and their removals may be unknown. */
     private long knownLast;
 
-    CutFeed(StreamLeader stream, CutRequest first) {
+    CutFeed(StreamLeader stream, Provenance.Leader leader, CutRequest first) {
+        this.leader = leader;
         this.stream = stream;
         this.machine = stream.machine();
         this.loop = stream.group().loop();
@@ -166,7 +168,7 @@ final class CutFeed {
             throw new JsException(noMemory);
         }
         StreamStore store = machine.store();
-        Provenance origin = Provenance.of(stream, base == null ? request.last() : 0);
+        Provenance origin = Provenance.of(stream, leader, base == null ? request.last() : 0);
         Cut cut = new Cut(newId(stream), machine, untracked);
         byte[] removed = removals.cutAt(cut.head().last());
         CutReader reader = new CutReader(

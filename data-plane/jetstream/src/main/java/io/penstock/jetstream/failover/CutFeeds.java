@@ -22,6 +22,10 @@ public final class CutFeeds implements StreamFeature {
     private final Map<String, CutFeed> byStandby = new LinkedHashMap<>();
     private GroupLoop.Timer timer;
     private boolean running;
+    private long lastAtStart;
+
+    /** Null until a standby asks. */
+    private Provenance.Leader leader;
 
     public CutFeeds(StreamLeader stream) {
         this.stream = stream;
@@ -30,6 +34,8 @@ public final class CutFeeds implements StreamFeature {
     @Override
     public void start() {
         running = true;
+        lastAtStart = stream.machine().store().state().lastSequence();
+        leader = null;
     }
 
     @Override
@@ -59,7 +65,10 @@ public final class CutFeeds implements StreamFeature {
             if (feed != null) {
                 feed.close();
             }
-            feed = new CutFeed(stream, request);
+            if (leader == null) {
+                leader = new Provenance.Leader(CutFeed.newId(stream), lastAtStart);
+            }
+            feed = new CutFeed(stream, leader, request);
             byStandby.put(request.standby(), feed);
         }
         feed.ask(request, reply);

@@ -166,12 +166,12 @@ final class CutTaker {
             } else {
                 end.run();
             }
-        } else if (origin.identity().equals(state.origin()) && origin.lost() == state.originLost()) {
+        } else if (origin.identity().equals(state.origin()) && origin.term().equals(state.term())) {
             next.run();
         } else {
             // The record may change what the standby must ask for.
             stream.write(
-                    CutRecord.follow(stream.id(), origin.identity(), origin.lost()),
+                    CutRecord.follow(stream.id(), origin.identity(), origin.term()),
                     0,
                     round.required(() -> ask(round, urgency)));
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -14,14 +15,26 @@ import io.penstock.storage.StreamStore;
  *
  * @param predecessor the identity of the stream that the origin replaced when it was promoted, or empty
  * @param predecessorLast the last sequence that the origin has from that stream
- * @param lost how many messages the origin has lost to damage
+ * @param lastAtStart the origin's last sequence when its leader began
  * @param sample the origin's newest message that the standby should have too, or 0
  */
 record Provenance(
-        String identity, String predecessor, long predecessorLast, long lost, long last, long sample, long sampleTime) {
+        String identity,
+        String predecessor,
+        long predecessorLast,
+        OriginTerm term,
+        long lastAtStart,
+        long last,
+        long sample,
+        long sampleTime) {
+    private static final String WENT_BACK = "the origin has lost its latest messages";
+    private static final String RESTARTED = "the origin is in memory and was created again by a restart or move";
+
+    /** @param id see {@link OriginTerm#leader} */
+    record Leader(long id, long lastAtStart) {}
 
     /** @param sampleUpTo 0 for no sample */
-    static Provenance of(StreamLeader origin, long sampleUpTo) {
+    static Provenance of(StreamLeader origin, Leader leader, long sampleUpTo) {
         StreamStore store = origin.machine().store();
         StandbyState past = origin.machine().features().standby();
         long sample = sampleUpTo == 0 ? 0 : store.lastSequence(SubjectFilter.ALL, sampleUpTo);
@@ -29,7 +42,8 @@ record Provenance(
                 origin.identity(),
                 past.takesCuts() ? "" : past.origin(),
                 past.cut().last(),
-                origin.machine().lost().count(),
+                new OriginTerm(origin.machine().lost().count(), origin.machine().created(), leader.id),
+                leader.lastAtStart,
                 store.state().lastSequence(),
                 sample,
                 sample == 0 ? 0 : store.timestampOf(sample));
@@ -39,30 +53,49 @@ record Provenance(
     String damage(StreamMachine standby) {
         StreamStore store = standby.store();
         String known = standby.features().positions().of(Source.MIRROR_KEY).identity();
-        if (!known.isEmpty() && !known.equals(identity)) {
+        StandbyState state = standby.features().standby();
+        long ownLast = store.state().lastSequence();
+        long ownTime = sample == 0 ? -1 : store.timestampOf(sample);
+        boolean sameStream = state.takesCuts()
+                && !known.equals(predecessor)
+                && term.created() == state.term().created();
+        // All that the standby has came from earlier leaders, so a new one must have begun with it.
+        if (sameStream && term.leader() != state.term().leader() && lastAtStart < ownLast) {
+            return known.equals(identity) ? WENT_BACK : RESTARTED;
+        }
+        // A memory stream with one replica gets a new identity in a move, and in a restart, which empties it.
+        boolean moved = sameStream && (ownTime >= 0 || store.state().messages() == 0);
+        if (!known.isEmpty() && !known.equals(identity) && !moved) {
             if (!known.equals(predecessor)) {
-                return "the origin was created again or restored";
+                return sameStream ? RESTARTED : "the origin was created again or restored";
             }
             if (store.nextSequence(SubjectFilter.ALL, predecessorLast + 1) != 0) {
                 return "the mirror has messages that the promoted stream never had";
             }
         }
-        long ownTime = sample == 0 ? -1 : store.timestampOf(sample);
-        if (last < store.state().lastSequence() || (ownTime >= 0 && ownTime != sampleTime)) {
-            return "the origin has lost its latest messages";
+        if (last < ownLast || (ownTime >= 0 && ownTime != sampleTime)) {
+            return WENT_BACK;
         }
-        if (lost > standby.features().standby().originLost() && store.state().messages() > 0) {
+        if (term.lost() > state.term().lost() && store.state().messages() > 0) {
             return "the origin has lost messages to damage";
         }
         return null;
     }
 
     ByteWriter write(ByteWriter out) {
-        out.text(identity).text(predecessor).varint(predecessorLast).varint(lost);
-        return out.varint(last).varint(sample).varint(sampleTime);
+        term.write(out.text(identity).text(predecessor).varint(predecessorLast));
+        return out.varint(lastAtStart).varint(last).varint(sample).varint(sampleTime);
     }
 
     static Provenance read(ByteReader in) {
-        return new Provenance(in.text(), in.text(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
+        return new Provenance(
+                in.text(),
+                in.text(),
+                in.varint(),
+                OriginTerm.read(in),
+                in.varint(),
+                in.varint(),
+                in.varint(),
+                in.varint());
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.header.MessageBytes;
@@ -35,8 +36,8 @@ public final class CutRecord {
     private CutRecord() {}
 
     /** From now on the standby applies no rule of its own, and copies only the stream of this identity. */
-    public static byte[] follow(long stream, String identity, long lost) {
-        return begin(stream, FOLLOW).text(identity).varint(lost).toBytes();
+    public static byte[] follow(long stream, String identity, OriginTerm term) {
+        return term.write(begin(stream, FOLLOW).text(identity)).toBytes();
     }
 
     public static byte[] stop(long stream, String reason) {
@@ -103,7 +104,7 @@ public final class CutRecord {
         }
         stream.messages().touched();
         if (operation == FOLLOW) {
-            applyFollow(stream, in.text(), in.varint());
+            applyFollow(stream, in.text(), OriginTerm.read(in));
             return ApplyResult.Status.DONE;
         }
         boolean counted = !standby.needsCount(stream.store());
@@ -125,8 +126,10 @@ public final class CutRecord {
         return result;
     }
 
-    private static void applyFollow(StreamMachine stream, String identity, long lost) {
-        stream.features().standby().follow(identity, lost);
+    private static void applyFollow(StreamMachine stream, String identity, OriginTerm term) {
+        stream.features()
+                .standby()
+                .follow(identity, term, stream.store().state().messages() > 0);
         notePosition(stream);
         stream.retention().abandon();
         stream.messages().expiry().unread(0, 0);

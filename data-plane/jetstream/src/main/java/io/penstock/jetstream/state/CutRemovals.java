@@ -15,6 +15,8 @@ final class CutRemovals {
     /** Shorter ranges go message by message, which spares the standby's readers a recount. */
     private static final int MIN_PURGED = 4_096;
 
+    private static final String MISCOUNTED = "the standby has miscounted its extra history";
+
     private final StreamMessages messages;
     private final StreamStore store;
     private final ExtraHistory history;
@@ -33,7 +35,11 @@ final class CutRemovals {
     /** @param lastBefore the last sequence of the cut before */
     void apply(ByteReader removals, long lastBefore) {
         while (!keepsHistory && history.messages() > 0) {
-            remove(history.compact(store), false);
+            long oldest = history.compact(store);
+            if (oldest == 0) {
+                throw new StorageException(MISCOUNTED);
+            }
+            history.purged(removeRange(SubjectFilter.ALL, oldest, history.skip(oldest) - 1));
         }
         while (removals.hasMore()) {
             apply(Removal.read(removals));
@@ -55,22 +61,41 @@ final class CutRemovals {
         }
         if (keepsHistory && removal.cause() == Removal.Cause.DISCARDED) {
             history.add(store, from, removal.to());
-        } else if (erase || history.messages() > 0 || removal.to() - from < MIN_PURGED) {
-            while (from <= removal.to()) {
-                long sequence = store.nextSequence(removal.filter(), from, removal.to());
-                if (sequence == 0) {
+        } else if (erase) {
+            for (long s = next(removal.filter(), from, removal.to());
+                    s != 0;
+                    s = next(removal.filter(), s + 1, removal.to())) {
+                remove(s, true);
+            }
+        } else {
+            for (from = history.skip(from); from <= removal.to(); ) {
+                long to = Math.min(removal.to(), history.beforeNext(from));
+                var _ = removeRange(removal.filter(), from, to);
+                long following = next(removal.filter(), to + 1, removal.to());
+                if (following == 0) {
                     return;
                 }
-                if (erase || !history.contains(sequence)) {
-                    remove(sequence, erase);
-                }
-                from = erase ? sequence + 1 : history.skip(sequence + 1);
+                from = history.skip(following);
             }
-        } else if (from == store.state().firstSequence()) {
-            messages.purge(removal.filter(), removal.to() + 1, 0);
-        } else {
-            messages.purgeRange(removal.filter(), from, removal.to());
         }
+    }
+
+    /** Returns how many messages it has removed. */
+    private long removeRange(SubjectFilter filter, long from, long to) {
+        if (to - from >= MIN_PURGED) {
+            return from == store.state().firstSequence()
+                    ? messages.purge(filter, to + 1, 0)
+                    : messages.purgeRange(filter, from, to);
+        }
+        long count = 0;
+        for (long s = next(filter, from, to); s != 0; s = next(filter, s + 1, to)) {
+            count += messages.remove(s, null, false) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private long next(SubjectFilter filter, long from, long to) {
+        return from > to ? 0 : store.nextSequence(filter, from, to);
     }
 
     private void trimSubject(String subject) {
@@ -103,7 +128,7 @@ final class CutRemovals {
 
     private void remove(long sequence, boolean erase) {
         if (!messages.remove(sequence, null, erase)) {
-            throw new StorageException("the standby has miscounted its extra history");
+            throw new StorageException(MISCOUNTED);
         }
         history.removed(sequence);
     }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.TestingRecords.Entry;
 import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
@@ -64,7 +65,7 @@ public final class TestingStates {
             case STANDBY ->
                 stream -> {
                     StandbyState standby = stream.features().standby();
-                    standby.follow("origin", 2);
+                    standby.follow("origin", new OriginTerm(2, 3, 4), false);
                     standby.took(new CutHead(7, 2, 1, START, 0), START, TestingRecords.config("'max_msgs':5"));
                     standby.history().add(stream.store(), 1, 1);
                     standby.count(stream.store());

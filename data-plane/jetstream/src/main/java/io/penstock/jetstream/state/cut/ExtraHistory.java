@@ -74,6 +74,12 @@ public final class ExtraHistory {
         return at != LongTable.NONE && ranges.get(at, FROM) <= sequence ? ranges.get(at, TO) + 1 : sequence;
     }
 
+    /** The last sequence before the next range, from a sequence that is in none. */
+    public long beforeNext(long sequence) {
+        int at = ranges.ceiling(sequence);
+        return at == LongTable.NONE ? Long.MAX_VALUE : ranges.get(at, FROM) - 1;
+    }
+
     public boolean contains(long sequence) {
         return skip(sequence) != sequence;
     }
@@ -81,6 +87,11 @@ public final class ExtraHistory {
     /** Notes that the standby has removed a message. */
     public void removed(long sequence) {
         messages -= contains(sequence) ? 1 : 0;
+    }
+
+    /** Notes that the standby has removed so many messages from the ranges. */
+    public void purged(long count) {
+        messages -= count;
     }
 
     /** The oldest message in the ranges, or 0. */

@@ -22,7 +22,8 @@ public final class StandbyState implements OptionalState {
 
     private boolean takesCuts;
     private String origin = "";
-    private long originLost;
+    private OriginTerm term = OriginTerm.NONE;
+    private boolean heldMessages;
     private String stopped = "";
     private CutHead cut = CutHead.NONE;
     private long cutAt;
@@ -52,9 +53,8 @@ public final class StandbyState implements OptionalState {
         return origin;
     }
 
-    /** How many messages the origin had lost before the standby had any. */
-    public long originLost() {
-        return originLost;
+    public OriginTerm term() {
+        return term;
     }
 
     /** Why it copies no more; empty while it does. */
@@ -94,7 +94,7 @@ public final class StandbyState implements OptionalState {
     public boolean keepsHistory(StreamConfig own) {
         return config != null
                 && CutConfig.allowsHistory(config)
-                && (history.messages() > 0 || CutConfig.hasLongerLimits(own, config));
+                && (heldMessages || history.messages() > 0 || CutConfig.hasLongerLimits(own, config));
     }
 
     /** The cut's consumers that the standby lacks, each with the reason. */
@@ -107,12 +107,17 @@ public final class StandbyState implements OptionalState {
         return dormant.get(name);
     }
 
-    public void follow(String identity, long lost) {
+    /**
+     * @param hasMessages whether the standby holds any. Those that it had before it took cuts were stored under rules that
+     *     follow no purge or deletion, so the first cut keeps them as extra history.
+     */
+    public void follow(String identity, OriginTerm next, boolean hasMessages) {
+        heldMessages |= hasMessages && !takesCuts;
         cut = identity.equals(origin) ? cut : cut.withoutId();
         history = takesCuts ? history : new ExtraHistory();
         takesCuts = true;
         origin = identity;
-        originLost = lost;
+        term = next;
     }
 
     public void stop(String reason) {
@@ -132,6 +137,7 @@ public final class StandbyState implements OptionalState {
     /** Compares the store with the cut. If the store has too many messages, the next cut starts from scratch. */
     public void count(StreamStore store) {
         history.counted(store);
+        heldMessages &= config == null;
         long lacking = cut.messages() + history.messages() - store.pending(SubjectFilter.ALL, 0, cut.last(), false);
         gap = Math.max(0, lacking);
         cut = lacking < 0 ? cut.withoutId() : cut;
@@ -162,6 +168,8 @@ public final class StandbyState implements OptionalState {
     public void promoted() {
         origin = config != null && gap == 0 ? origin : "";
         takesCuts = false;
+        term = OriginTerm.NONE;
+        heldMessages = false;
         stopped = "";
         config = null;
         encodedConfig = new byte[0];
@@ -177,7 +185,8 @@ public final class StandbyState implements OptionalState {
         if (!takesCuts) {
             return out -> out.raw(head);
         }
-        head.varint(cutAt).block(encodedConfig).varint(originLost).text(stopped).varint(gap);
+        term.write(head.varint(cutAt).block(encodedConfig));
+        head.bool(heldMessages).text(stopped).varint(gap);
         head.varint(missingConsumers.size());
         missingConsumers.forEach((name, reason) -> head.text(name).text(reason));
         Map<String, byte[]> frozen = new TreeMap<>(dormant);
@@ -198,7 +207,8 @@ public final class StandbyState implements OptionalState {
             return;
         }
         took(cut, in.varint(), in.block());
-        originLost = in.varint();
+        term = OriginTerm.read(in);
+        heldMessages = in.bool();
         stopped = in.text();
         gap = in.varint();
         for (long left = in.varint(); left > 0; left--) {
