@@ -123,4 +123,38 @@ class FailoverAnswersTest extends TestingFailover {
                 .allSatisfy(
                         answer -> assertThat(answer).contains("former_names").doesNotContain("skipped"));
     }
+
+    @Test
+    void aSlowStartDoesNotUseUpTheWaitForTheStandbysRegion() {
+        mirrored("S", "");
+        westRegion.stop();
+        failOver();
+        westRegion.listening = false;
+        westRegion.start();
+        regions.run(20 * SECOND);
+        westRegion.listening = true;
+        regions.run(SECOND);
+        assertThat(west.client.hasInterest("s.a")).isFalse();
+    }
+
+    @Test
+    void theOriginOfAPlainMirrorServesAtOnceAfterARestart() {
+        west.stream("S", "'subjects':['s.>']");
+        east.stream("PLAIN", "'mirror':{'name':'S'}");
+        settle();
+        regions.cut(eastRegion);
+        westRegion.restart();
+        assertThat(west.client.hasInterest("s.a")).isTrue();
+    }
+
+    @Test
+    void theGapLastsABusyOriginADay() {
+        mirrored("S", "");
+        for (int second = 0; second < 60; second++) {
+            IntStream.range(0, 200).forEach(_ -> west.client.publish("s.a", null, new byte[0], new byte[0]));
+            regions.run(SECOND);
+        }
+        failOver();
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isBetween(200 * 86_400L, 400 * 86_400L);
+    }
 }

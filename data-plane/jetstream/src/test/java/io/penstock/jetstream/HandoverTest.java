@@ -211,4 +211,34 @@ class HandoverTest extends TestingFailover {
                         .toString())
                 .contains(Successor.KEY);
     }
+
+    @Test
+    void aNewMirrorDoesNotInheritTheDecisionForADeletedOneOfItsName() {
+        mirrored("S", "");
+        east.ok("STREAM.PROMOTE.M", PLANNED);
+        east.ok("STREAM.DELETE.M", "");
+        east.stream("M", mirrorOf("S"));
+        settle();
+        assertThat(east.info("M").has("mirror")).isTrue();
+        publish(west, 1, 1);
+    }
+
+    @Test
+    void deadLettersOfEveryMomentOfAPromotionReachThePromotedStream() {
+        mirrored("S", "");
+        west.stream("JOBS", "");
+        west.consumer("JOBS", "c", "'metadata':{'penstock.dead_letter_subject':'s.dead'}");
+        IntStream.range(0, 100).forEach(job -> west.send("JOBS", "job" + job));
+        settle();
+        List<Message> jobs = pull(west, "JOBS.c", 100);
+
+        east.send("$JS.API.STREAM.PROMOTE.M", PLANNED);
+        for (Message job : jobs) {
+            west.send(job.reply(), "+TERM");
+            regions.run(STEP);
+        }
+        regions.run(60 * SECOND);
+        assertThat(east.info("M").has("mirror")).isFalse();
+        assertThat(payloads(eastRegion, "M")).hasSize(100).doesNotHaveDuplicates();
+    }
 }

@@ -148,6 +148,34 @@ class ResendSimulationTest {
         assertAnswersAreTrue();
     }
 
+    @Test
+    void publishesWaitWhileALeaderAsksItsStandbysRegion() {
+        start(1, 3, "");
+        cluster.region = "C";
+        for (String node : List.copyOf(cluster.members.keySet())) {
+            if (!node.equals(HOME)) {
+                cluster.crash(node, false);
+                cluster.restart(node);
+                run(5000, false);
+            }
+        }
+        var hosts = cluster.members.get(remoteLeader()).host.hosts();
+        var remote = hosts.accounts().get("A").remoteToChange();
+        remote.await("west", "S");
+        Runnable changed = () -> hosts.withAccount("A")
+                .forEach(host -> host.execute(() -> host.account("A").streams().regionsChanged()));
+        changed.run();
+        run(100, false);
+
+        sender.publish("1");
+        run(1500, false);
+        assertThat(sender.sent.getFirst().answers).isEmpty();
+        remote.stopAwaiting("west");
+        changed.run();
+        run(500, false);
+        assertThat(sender.sent.getFirst().answers).containsExactly(ack(1));
+    }
+
     private void assertAnswersAreTrue() {
         var store = stream().machine().store();
         Map<String, Long> stored = new HashMap<>();

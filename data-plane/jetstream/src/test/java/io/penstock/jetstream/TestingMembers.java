@@ -78,6 +78,9 @@ final class TestingMembers {
         }
     }
 
+    /** The region of the nodes that start from now on; empty for none. */
+    String region = "";
+
     /** One node's present life, with a control loop and three group loops. */
     final class Member {
         final String name;
@@ -92,6 +95,7 @@ final class TestingMembers {
             this.name = name;
             JetStreamOptions.Builder builder = JetStreamOptions.builder(Path.of("unused"), name)
                     .clusterName("C")
+                    .region(region)
                     .systemAccount("SYS")
                     .archive(misdirected.getOrDefault(name, objects).archive(16 << 20, disks.get(name)))
                     .maxStorage(limits.storage())

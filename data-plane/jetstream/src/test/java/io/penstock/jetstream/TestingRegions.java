@@ -23,6 +23,7 @@ import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.region.RegionNode;
 import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.storage.disk.TestingDisk;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,6 +87,7 @@ final class TestingRegions {
         final String name;
         final Client a;
         GroupHosts hosts;
+        boolean listening = true;
         DiskSpace room = DiskSpace.ENOUGH;
         private final TestingDisk disk = new TestingDisk();
         final TestingLoops loops = new TestingLoops(loop, 1);
@@ -143,6 +145,11 @@ final class TestingRegions {
         Client connect(String account) {
             hosts.enable(account, gateways.client(name, account), TestingNode.UNLIMITED);
             return new Client(gateways.client(name, account));
+        }
+
+        @Override
+        public InetSocketAddress address() {
+            return listening ? InetSocketAddress.createUnresolved(name, 7222) : null;
         }
 
         @Override

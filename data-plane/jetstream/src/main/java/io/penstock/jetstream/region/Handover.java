@@ -20,8 +20,10 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -331,7 +333,7 @@ final class Handover {
                             cuts ? status.originLast() : 0,
                             lastSequence(info) + info.at("/mirror/lag").asLong());
                     // An origin that has stopped goes on if the link fails now.
-                    long unheard = originEnd < 0 ? unheardSeconds(info) : cuts ? MARGIN_SECONDS : 1;
+                    long unheard = originEnd < 0 ? unheardSeconds(info) + busySeconds(info) : cuts ? MARGIN_SECONDS : 1;
                     boolean complete = !cuts && originEnd >= 0 && copied >= originEnd;
                     promote(
                             cuts ? status.promoted() : null,
@@ -344,13 +346,35 @@ final class Handover {
     }
 
     private void promote(StreamConfig ofCut, SkippedSequences skipped, String stateAt) {
-        StreamConfig known =
-                pending.account().context().remote().current(mirror.mirror().name());
+        StreamConfig known = knownOrigin();
         List<SkippedSequences> earlier = known == null ? List.of() : SkippedSequences.all(known);
         fit(
                 ofCut,
                 fitted -> pending.answerHere(PromoteRequest.amended(
                         update.apply(fitted), config -> skipped.setIn(config, earlier, stateAt))));
+    }
+
+    /** Null when it is deleted. */
+    private StreamConfig knownOrigin() {
+        return pending.account().context().remote().current(mirror.mirror().name());
+    }
+
+    /** An origin that is only cut off goes on after the promotion, so its mean rate widens the gap. */
+    private long busySeconds(ObjectNode info) {
+        StreamConfig known = knownOrigin();
+        if (known == null) {
+            return 0;
+        }
+        Instant now = GoTime.parse(info.get("ts").asText());
+        Duration age = Duration.between(GoTime.parse(info.get("created").asText()), now);
+        long first = info.at("/state/first_seq").asLong();
+        Duration stored = info.at("/state/messages").asLong() == 0
+                ? Duration.ZERO
+                : Duration.between(GoTime.parse(info.at("/state/first_ts").asText()), now);
+        // A queue's few stored messages do not show its rate, so all its sequences count, over the mirror's age.
+        return stored.compareTo(age) > 0 || (known.retention() == RetentionPolicy.LIMITS && stored.toMinutes() > 0)
+                ? SkippedSequences.secondsForADay(known, first, lastSequence(info), stored)
+                : SkippedSequences.secondsForADay(known, known.firstSeq(), lastSequence(info), age);
     }
 
     /** Without the time of the last copy, the silence counts from the last message, or from the mirror's creation. */

@@ -83,6 +83,10 @@ final class OtherRegions {
     }
 
     void tick() {
+        if (discoveryTicks == 0 && view.address() == null) {
+            // A region's silence means nothing until this node has opened its gateways.
+            return;
+        }
         discoveryTicks = Math.min(MAX_DISCOVERY_TICKS, discoveryTicks + 1);
         followers.values().forEach(Follower::tick);
         look();

@@ -98,13 +98,27 @@ final class RegionChanges {
         String target = target(pending, config);
         BooleanSupplier taken = () -> isTaken(pending, name);
         if (target.equals(region)) {
-            claim(pending, config, taken, pending::answerHere);
+            claim(pending, config, taken, () -> createOnceWithdrawn(pending, config));
         } else {
             others.sync(pending.account(), pending.then(() -> {
                 if (!taken.getAsBoolean()) {
                     createIn(pending, target);
                 }
             }));
+        }
+    }
+
+    /** An origin may still name a deleted stream as its successor. A new mirror of that name would be promoted unasked. */
+    private void createOnceWithdrawn(PendingCall pending, StreamConfig config) {
+        StreamConfig origin = config.mirror() == null || DryRun.asked(pending.call())
+                ? null
+                : pending.account().context().remote().current(config.mirror().name());
+        if (origin == null || !new Successor(region, config.name()).equals(Successor.of(origin))) {
+            pending.answerHere();
+        } else if (pending.waitedNanos() > MAX_WAIT_NANOS) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
+        } else {
+            pending.later(RETRY_NANOS, () -> createOnceWithdrawn(pending, config));
         }
     }
 

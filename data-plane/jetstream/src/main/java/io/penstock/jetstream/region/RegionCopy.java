@@ -6,6 +6,7 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.HashSet;
@@ -70,17 +71,17 @@ final class RegionCopy {
         }
     }
 
-    /** Takes an entry from before this node's start. A mirror among them may have been promoted since. */
+    /** Takes an entry from before this node's start. A standby among them may have been promoted since. */
     void restore(Change change) {
         apply(change);
         StreamSource origin = change.config() == null ? null : change.config().mirror();
-        if (origin != null && origin.external() == null) {
+        if (origin != null && StreamRole.of(change.config()).isStandby()) {
             hosts.accounts().get(change.account()).remoteToChange().await(region, origin.name());
             awaiting.add(change.account());
         }
     }
 
-    /** Lets the origins of the restored mirrors serve, unless they are superseded. */
+    /** Lets the origins of the restored standbys serve, unless they are superseded. */
     void stopAwaiting() {
         awaiting.forEach(
                 account -> hosts.accounts().get(account).remoteToChange().stopAwaiting(region));

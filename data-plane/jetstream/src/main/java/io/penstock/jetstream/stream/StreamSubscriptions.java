@@ -91,8 +91,13 @@ public final class StreamSubscriptions {
     /** Listens for publishes, pulls and flow control. */
     void all(StreamConfig config) {
         name = config.name();
-        numbered.start();
         Standing standing = account.remote().lead(config);
+        if (standing.inDoubt()) {
+            // The clients' nodes keep a request that is not admitted, and send it again.
+            numbered.stop();
+        } else {
+            numbered.start();
+        }
         publishers.only(handlers(standing.subjects()));
         if (!account.loopContext().distributed()) {
             // The account hears the rest for all its streams.

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.source;
 
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public record SkippedSequences(long first, long last) {
     private static final String STATE_AT_KEY = "penstock.promoted_state_at";
 
     private static final int MAX_EARLIER_RANGES = 8;
+    private static final long MIN_MEASURED_SECONDS = 60;
     private static final long UNHEARD_MESSAGES_PER_SECOND = 1_000_000;
     /** Even 9,000 such gaps stay below {@link #MAX_JAVASCRIPT_INTEGER}. */
     private static final long MAX_UNHEARD_SECONDS = 1_000_000;
@@ -48,6 +50,17 @@ public record SkippedSequences(long first, long last) {
         long gap = Math.clamp(unheardSeconds, 1, MAX_UNHEARD_SECONDS) * UNHEARD_MESSAGES_PER_SECOND;
         long room = MAX_JAVASCRIPT_INTEGER - known;
         return new SkippedSequences(copied + 1, known + (room > 1 ? Math.min(gap, room / 2) : gap));
+    }
+
+    /** The unheard seconds whose gap lasts a day for an origin that has used these sequences within {@code span}. */
+    public static long secondsForADay(StreamConfig origin, long from, long to, Duration span) {
+        long skipped = all(origin).stream()
+                .mapToLong(range -> range.countBetween(from, to))
+                .sum();
+        long perSecond = (to - from - skipped) / Math.max(MIN_MEASURED_SECONDS, span.toSeconds());
+        return Math.clamp(perSecond, 0, UNHEARD_MESSAGES_PER_SECOND)
+                * Duration.ofDays(1).toSeconds()
+                / UNHEARD_MESSAGES_PER_SECOND;
     }
 
     /** What the stream's own promotion skipped. */
