@@ -9,6 +9,8 @@ test.describe.configure({ mode: 'serial' });
 const SUBJECTS = { ORDERS: 'ORDERS', QUEUE: 'QUEUE', KV_settings: '$KV.settings.key' };
 const STREAMS = Object.keys(SUBJECTS);
 const AUTOSCALED = '/streams/QUEUE/consumers/worker?include_status=true';
+/** The side stream of an attempt that has failed. As a mirror it would take the new queue's jobs. */
+const LEFT_OVER = 'UNCOPIED_QUEUE_20200101000000';
 
 let who: Tenant;
 
@@ -68,6 +70,8 @@ test('a promotion without its origin says how old its state is, and the lag foll
 });
 
 test('failing back is one action, and keeps what only the old origin has', async () => {
+  const mirror = { name: 'QUEUE', opt_start_seq: 3, external: { api: '$JS.region-east.API' } };
+  await who.must('request', `$JS.API.STREAM.CREATE.${LEFT_OVER}`, JSON.stringify({ name: LEFT_OVER, mirror }));
   const page = await who.goto('/streams/ORDERS');
   await page.getByRole('button', { name: 'Fail back' }).click();
   await expect(page.getByRole('dialog')).toContainText('from sequence 2');
@@ -79,7 +83,7 @@ test('failing back is one action, and keeps what only the old origin has', async
   await until('/operations', { data: STREAMS.map(() => ({ kind: 'stream.fail_back', state: 'succeeded' })) });
 
   const { data } = await get<{ data: { name: string }[] }>('/streams');
-  const sides = data.filter(({ name }) => name.startsWith('UNCOPIED_'));
+  const sides = data.filter(({ name }) => name.startsWith('UNCOPIED_') && name !== LEFT_OVER);
   expect(sides).toMatchObject(STREAMS.map(() => ({ state: { messages: '1' } })));
   for (const { name } of sides) expect(await who.must('stream', 'get', name, '2')).toContain('left behind');
 
@@ -90,5 +94,23 @@ test('failing back is one action, and keeps what only the old origin has', async
     state: { messages: '4', num_deleted: 0 },
   });
   expect(await get(AUTOSCALED)).toMatchObject({ lag_messages: '4' });
+  expect(await get(`/streams/${LEFT_OVER}`)).toMatchObject({ state: { messages: '0' } });
   expect(await get('/kv/settings/entries/key')).toMatchObject({ value: 'back' });
+});
+
+test('an origin that was created again keeps its messages under the sequences that the mirror has', async () => {
+  const create = () => post('/streams', { name: 'AGAIN', deletion_protection: false });
+  await create();
+  await store(urlOf('east'), who.creds, 'AGAIN', 'copied');
+  await post('/streams/AGAIN/actions/mirror', { region: 'west', failover: true });
+  await until('/streams/AGAIN_WEST', { state: { messages: '1' }, failover: { age_seconds: expect.any(Number) } });
+  await who.must('stream', 'rm', 'AGAIN', '--force');
+  await create();
+  await store(urlOf('east'), who.creds, 'AGAIN', 'only here');
+  await post('/streams/AGAIN_WEST/actions/promote');
+  await until('/streams/AGAIN', { superseded_by: { stream: 'AGAIN_WEST' } });
+
+  const { side_stream: side } = await post<{ side_stream: string }>('/streams/AGAIN/actions/fail-back');
+  await until('/streams/AGAIN_WEST', { superseded_by: { stream: 'AGAIN' } });
+  expect(await who.must('stream', 'get', side, '1')).toContain('only here');
 });

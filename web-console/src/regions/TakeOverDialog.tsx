@@ -41,8 +41,7 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
   const origin = useMirrorOrigin(mirror);
   const takeOver = useTakeOver(mirror);
   const [anyway, setAnyway] = useState(false);
-  const canPlan =
-    mirror.failover?.exact === true && !origin.error && (origin.data?.state ?? 'reachable') === 'reachable';
+  const canPlan = mirror.failover?.exact === true && (origin.data?.state ?? 'reachable') === 'reachable';
   return (
     <DangerDialog
       opened

@@ -159,18 +159,37 @@ class FailbackTask implements DueHandler {
             requireCopying(side, side.json().at("/mirror/error/description").asText());
             return false;
         }
+        endCopying(task, side);
+        return true;
+    }
+
+    private void endCopying(DueTasks.Task task, StreamInfo side) {
         ObjectNode config = side.config().deepCopy();
         config.remove(List.of("mirror", "mirror_direct"));
-        config.putArray("subjects").add("$PENSTOCK.uncopied." + plan.side());
-        jetStream.call(task.accountId(), "STREAM.UPDATE." + plan.side(), config);
-        return true;
+        config.putArray("subjects").add("$PENSTOCK.uncopied." + side.name());
+        jetStream.call(task.accountId(), "STREAM.UPDATE." + side.name(), config);
+    }
+
+    /** The side stream of a failed or concurrent attempt would copy the new stream, and take a work queue's jobs. */
+    private void endOtherAttempts(DueTasks.Task task, FailbackPlan plan) {
+        for (String name : jetStream.streamNames(task.accountId(), null)) {
+            if (plan.isSideName(name)
+                    && jetStream.stream(task.accountId(), name).isMirror()) {
+                StreamInfo side = access.living(task.orgId(), task.accountId(), name)
+                        .orElseThrow(() -> ProblemException.of(
+                                ErrorCode.UNAVAILABLE,
+                                "Restore the deleted side stream " + name + ", or delete it permanently."))
+                        .info();
+                endCopying(task, side);
+            }
+        }
     }
 
     private boolean replace(DueTasks.Task task, FailbackPlan plan) {
         String account = task.accountId();
         StreamInfo live = living(task, plan.live());
-        ObjectNode mirror = MetadataFlag.DELETION_PROTECTION.set(
-                MirrorForm.of(live, plan.region(), plan.stream(), true), plan.protection());
+        ObjectNode mirror = plan.mirrorOf(live);
+        endOtherAttempts(task, plan);
         if (JetStream.ifThere(() -> jetStream.stream(account, plan.stream())).isPresent()) {
             StreamInfo old = living(task, plan.stream());
             if (old.mirror().path("name").asText().equals(plan.live())) {
@@ -180,6 +199,9 @@ class FailbackTask implements DueHandler {
             requireReplaced(old, live);
             if (!plan.side().isEmpty()) {
                 var _ = living(task, plan.side());
+                if (!plan.isKept((stream, query) -> jetStream.message(account, stream, query))) {
+                    throw conflict(plan.side() + " has lost messages to a purge or a limit. Fail back again.");
+                }
             }
             jetStream.delete(account, "STREAM.DELETE." + plan.stream());
         }
@@ -192,6 +214,7 @@ class FailbackTask implements DueHandler {
         String account = task.accountId();
         StreamInfo mirror = living(task, plan.stream());
         if (mirror.isMirror()) {
+            var _ = living(task, plan.live());
             requireCopying(mirror, mirror.failover().path("error").asText());
             boolean idle = mirror.json().at("/mirror/lag").asLong() == 0;
             if (mirror.failoverAge()
@@ -199,6 +222,7 @@ class FailbackTask implements DueHandler {
                     .isEmpty()) {
                 return false;
             }
+            endOtherAttempts(task, plan);
             ObjectNode planned = JsonNodeFactory.instance.objectNode().put("planned", true);
             var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
             mirror = new StreamInfo(StreamOpened.aroundPromotion(
@@ -224,8 +248,10 @@ class FailbackTask implements DueHandler {
         }
     }
 
-    private static void requireUnchanged(StreamInfo old, FailbackPlan plan) {
-        if (!old.created().asText().equals(plan.created()) || old.lastSeq() != plan.lastSeq()) {
+    static void requireUnchanged(StreamInfo old, FailbackPlan plan) {
+        if (!old.created().asText().equals(plan.created())
+                || old.lastSeq() != plan.lastSeq()
+                || (!plan.protection() && MetadataFlag.DELETION_PROTECTION.isSet(old.config()))) {
             throw conflict(old.name() + " has changed since failing back began. Fail back again.");
         }
     }

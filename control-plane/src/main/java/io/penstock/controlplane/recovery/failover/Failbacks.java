@@ -3,6 +3,7 @@ package io.penstock.controlplane.recovery.failover;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Change;
@@ -99,11 +100,11 @@ class Failbacks {
         access.requireOpen(account, region);
         var _ = MirrorForm.of(live, region, old.name(), true);
 
-        long from = FailbackPlan.firstUncopied(old, live, sameLast(account, old, live));
+        long from = FailbackPlan.firstUncopied(old, live, (stream, query) -> jetStream.message(account, stream, query));
         String side =
                 jetStream.message(account, old.name(), FailbackPlan.next(from)).isEmpty()
                         ? ""
-                        : "UNCOPIED_" + old.name() + "_" + STAMP.format(clock.instant());
+                        : FailbackPlan.sidePrefix(old.name()) + STAMP.format(clock.instant());
         if (!side.isEmpty()) {
             ObjectNode config =
                     JsonNodeFactory.instance.objectNode().put("name", side).put("num_replicas", old.replicas());
@@ -125,15 +126,8 @@ class Failbacks {
                 found.deletionProtection(),
                 live.name(),
                 side,
-                from);
-    }
-
-    private Optional<Boolean> sameLast(String account, StreamInfo old, StreamInfo live) {
-        ObjectNode last = JsonNodeFactory.instance.objectNode().put("seq", Math.max(1, old.lastSeq()));
-        return jetStream
-                .message(account, old.name(), last)
-                .flatMap(own -> jetStream
-                        .message(account, live.name(), last)
-                        .map(copy -> copy.path("time").equals(own.path("time"))));
+                from,
+                old.replicas(),
+                MetadataFlag.SINGLE_REPLICA.isSet(old.config()));
     }
 }

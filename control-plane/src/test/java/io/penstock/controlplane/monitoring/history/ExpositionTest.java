@@ -39,7 +39,7 @@ class ExpositionTest {
         sample = SampleOf.account(
                 0,
                 SampleOf.stream(
-                        "",
+                        "failover:{copied_at:'2030-01-10T00:00:00Z'},ts:'2030-01-10T00:00:08Z'",
                         "discarded:2,refused_without_reply:3,mirror:{lag:4,lag_time:1500000000}",
                         SampleOf.consumer("", "dead_letters:{stored:6,waiting:7}")));
         assertThat(text(new Exposition(1, true, true), 0).replaceAll("\\{.*}", ""))
@@ -48,6 +48,7 @@ class ExpositionTest {
                         "stream_refused_messages_total 3.0",
                         "stream_mirror_lag_messages 4.0",
                         "stream_mirror_lag_seconds 1.5",
+                        "stream_failover_age_seconds 8.0",
                         "consumer_dead_letters_total 6.0",
                         "consumer_waiting_dead_letters 7.0",
                         "edge_site_connected 0.0")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.LiveStreams;
 import java.util.List;
@@ -139,7 +140,7 @@ class FailoverTest {
         StreamInfo decided = new StreamInfo(
                 json(
                         "{'config':{'retention':'workqueue','metadata':{'penstock.successor':'west/M'}},'state':{'last_seq':10}}"));
-        Optional<Boolean> unknown = Optional.empty();
+        FailbackPlan.Messages unknown = (_, _) -> Optional.empty();
 
         assertThat(FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED + DATED), unknown))
                 .isEqualTo(8);
@@ -149,7 +150,48 @@ class FailoverTest {
                         FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED), unknown),
                         FailbackPlan.firstUncopied(at(10), promoted(2, UNPLANNED + DATED), unknown),
                         FailbackPlan.firstUncopied(at(10), promoted(1, ""), unknown),
-                        FailbackPlan.firstUncopied(decided, promoted(1, ""), Optional.of(false))))
+                        FailbackPlan.firstUncopied(decided, promoted(1, ""), (stream, _) -> message(10, stream))))
                 .containsOnly(1L);
+    }
+
+    private static Optional<JsonNode> message(long sequence, String time) {
+        return Optional.of(
+                JsonNodeFactory.instance.objectNode().put("seq", sequence).put("time", time));
+    }
+
+    @Test
+    void failingBackKeepsWhatARecreatedOrRestoredOriginHasUnderCopiedSequences() throws JsonProcessingException {
+        StreamInfo live = promoted(1, UNPLANNED + DATED);
+        assertThat(FailbackPlan.firstUncopied(at(2), live, (_, _) -> Optional.empty()))
+                .isEqualTo(1);
+        assertThat(FailbackPlan.firstUncopied(at(10), live, (stream, _) -> message(7, stream)))
+                .isEqualTo(1);
+        assertThat(FailbackPlan.firstUncopied(at(10), live, (_, _) -> message(7, "same")))
+                .isEqualTo(8);
+        FailbackPlan.Messages newerFromFour = (_, query) -> message(4, "").filter(_ -> query.has("start_time"));
+        assertThat(FailbackPlan.firstUncopied(at(10), live, newerFromFour)).isEqualTo(4);
+    }
+
+    private static final FailbackPlan PLAN = new FailbackPlan("O", "", 10, "east", false, "M", "SIDE", 8, 3, false);
+
+    @Test
+    void failingBackStopsForAPurgedSideStreamAndForNewProtection() throws JsonProcessingException {
+        assertThat(PLAN.isKept((_, _) -> message(8, ""))).isTrue();
+        assertThat(PLAN.isKept((stream, _) -> message(8, "").filter(_ -> stream.equals("O"))))
+                .isFalse();
+
+        FailbackTask.requireUnchanged(at(10), PLAN);
+        StreamInfo guarded = new StreamInfo(
+                json("{'config':{'metadata':{'penstock.deletion_protection':'true'}},'state':{'last_seq':10}}"));
+        assertThatThrownBy(() -> FailbackTask.requireUnchanged(guarded, PLAN)).hasMessageContaining("has changed");
+    }
+
+    @Test
+    void failingBackFromOneReplicaKeepsTheOriginsThree() throws JsonProcessingException {
+        StreamInfo live = new StreamInfo(
+                json("{'config':{'name':'M','num_replicas':1,'metadata':{'penstock.single_replica':'true'}}}"));
+        JsonNode mirror = FailbackPlan.decode(PLAN.encode()).mirrorOf(live);
+        assertThat(mirror.get("num_replicas").asInt()).isEqualTo(3);
+        assertThat(mirror.at("/metadata/penstock.single_replica").asBoolean()).isFalse();
     }
 }
