@@ -2248,7 +2248,7 @@ export interface paths {
         put?: never;
         /**
          * Bring the work back to a superseded stream
-         * @description Copies the messages that only the superseded stream has to a side stream, replaces the superseded stream with a failover mirror of the live one, and makes a planned promotion once that has caught up. The operation shows the progress. Deleting the side stream or the mirror meanwhile ends it.
+         * @description Copies the messages that only the superseded stream has to a side stream, replaces the superseded stream with a failover mirror of the live one, and makes a planned promotion once that has caught up. The operation shows the progress. The side stream gets the only copy of a work queue's jobs.
          */
         post: operations["failBackStream"];
         delete?: never;
