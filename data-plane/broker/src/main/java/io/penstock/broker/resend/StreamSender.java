@@ -1,6 +1,5 @@
 package io.penstock.broker.resend;
 
-import java.util.Objects;
 import io.penstock.broker.internal.AnswerBatch;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders.Leader;
@@ -13,6 +12,7 @@ import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.RoutingAccount;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Sends the requests of one event loop's clients to one stream's leader. Owned by that loop, but for {@link #answered}. */
