@@ -161,9 +161,11 @@ record Origin(
     }
 
     private static String ageInWords(StreamInfo mirror) {
+        boolean failover = mirror.failover().isObject() || !mirror.formerNames().isEmpty();
+        String partial = " The copy may lack consumers or earlier messages, or end inside an atomic batch.";
         return age(mirror)
                 .map(age -> " The copied state is " + age + " old, so jobs finished since then run again.")
-                .orElse("");
+                .orElse(failover ? partial : "");
     }
 
     private static Origin of(String name, String region, State state, long lag, StreamInfo mirror, String warning) {

@@ -194,4 +194,11 @@ class FailoverTest {
         assertThat(mirror.get("num_replicas").asInt()).isEqualTo(3);
         assertThat(mirror.at("/metadata/penstock.single_replica").asBoolean()).isFalse();
     }
+
+    @Test
+    void aPromotionWithoutAWholeStateSaysSo() throws JsonProcessingException {
+        Origin plain = Origin.unreachable("O", at(10));
+        assertThat(plain.warning()).doesNotContain("may lack");
+        assertThat(plain.afterPromotion(promoted(1, UNPLANNED), null).warning()).contains("may lack");
+    }
 }

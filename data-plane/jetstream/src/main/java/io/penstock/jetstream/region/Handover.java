@@ -45,7 +45,8 @@ final class Handover {
     private static final long MARGIN_SECONDS = 5;
 
     private static final String UNREACHABLE = "the origin can not be reached";
-    private static final String NOT_UPGRADED = "all servers of both regions must be upgraded first";
+    private static final String NOT_UPGRADED =
+            "all servers of both regions must be upgraded first; if they are, create the mirror again";
 
     enum Mode {
         /** Promotes with what the mirror has, if it cannot get everything. */
