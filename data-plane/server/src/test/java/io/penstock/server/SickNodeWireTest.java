@@ -232,7 +232,9 @@ class SickNodeWireTest {
                         .get("subsz?subs=1&test=$JS.API.DIRECT.GET.S")
                         .body()
                         .contains("_sys_"));
-        client.require("STREAM.LEADER.STEPDOWN.S", "{'placement':{'preferred':'n" + sick + "'}}");
+        // The leader learns of the recovery at its own next look.
+        String back = "{'placement':{'preferred':'n" + sick + "'}}";
+        TestingClient.eventually().untilAsserted(() -> client.require("STREAM.LEADER.STEPDOWN.S", back));
         client.await("STREAM.INFO.S", "/cluster/leader", "n" + sick);
         client.publish("s", 0, 0);
     }

@@ -9,6 +9,9 @@ import java.util.Set;
 final class Diagnosis {
     static final long HANG_MILLIS = 1_000;
 
+    /** On an overloaded host a healthy loop can stand still for a second. */
+    private static final long LOOP_HANG_MILLIS = 2_000;
+
     /** A node is avoided until it has been well for so long. */
     static final long RECOVERY_MILLIS = 30_000;
 
@@ -61,8 +64,10 @@ final class Diagnosis {
         }
         Ailment ailment = Ailment.NONE;
         Set<String> responsive = new HashSet<>();
-        if (wait >= HANG_MILLIS + excess * 1_000 / LOAD_PER_EXTRA_SECOND) {
-            ailment = hang(own, now);
+        Ailment suspected = hang(own, now);
+        long limit = suspected == Ailment.LOOP_HANGS ? LOOP_HANG_MILLIS : HANG_MILLIS;
+        if (wait >= limit + excess * 1_000 / LOAD_PER_EXTRA_SECOND) {
+            ailment = suspected;
             peers.forEach((name, peer) -> {
                 long delay = peer.report().waitMillis() + now - peer.at();
                 if (!peer.report().ailment().isHang() && delay * HANG_FACTOR < wait) {

@@ -62,6 +62,7 @@ public final class NodeHealth {
         loopStuck = vitals.loopMillis() >= Diagnosis.HANG_MILLIS;
         avoided = findAvoided();
         boolean due = millis - reportedAt >= REPORT_MILLIS
+                || own.avoided() != before.avoided()
                 || own.waitMillis() >= SUSPECT_MILLIS
                 || peers.values().stream().anyMatch(peer -> peer.report().waitMillis() >= SUSPECT_MILLIS);
         if (due) {

@@ -15,6 +15,12 @@ class DiagnosisTest {
     }
 
     @Test
+    void aLoopMayStandStillForLongerThanADisk() {
+        assertThat(withStuckLoop(1_900, 0)).isEqualTo(Ailment.NONE);
+        assertThat(withStuckLoop(2_000, 0)).isEqualTo(Ailment.LOOP_HANGS);
+    }
+
+    @Test
     void aLoopThatWakesJustAfterItsDiskIsNotBlamed() {
         assertThat(withStuckLoop(5_000, 5_000)).isEqualTo(Ailment.WRITES_HANG);
         assertThat(withStuckLoop(5_100, 0)).isEqualTo(Ailment.WRITES_HANG);
