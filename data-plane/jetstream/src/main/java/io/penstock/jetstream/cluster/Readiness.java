@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.hosting.LocalGroup;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
@@ -115,6 +116,7 @@ public final class Readiness {
                     && entry.target().contains(settings.name())
                     && (replica == null
                             || !replica.caughtUp()
+                            || !((RaftGroup) replica.log()).ballot().sure()
                             || entry.rejoining().contains(settings.name()))) {
                 return "this server is catching up in group " + entry.name();
             }
