@@ -107,6 +107,9 @@ class ClusterSimulationTest {
                     throw new AssertionError("step " + i + ": " + e.getMessage(), e);
                 }
                 bury();
+                if (cluster.members.isEmpty()) {
+                    back();
+                }
             }
             end();
         }

@@ -113,7 +113,7 @@ class ResendSimulationTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("resend.seeds", 3));
+        return LongStream.rangeClosed(1, Long.getLong("penstock.seeds", 3));
     }
 
     @ParameterizedTest

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -176,9 +175,7 @@ class BalancerWireTest {
     private Future<?> write(int streams, boolean duringFault) {
         writing.set(true);
         FutureTask<Void> task = new FutureTask<>(() -> {
-            JetStream js = client.jetStream(JetStreamOptions.builder()
-                    .requestTimeout(duringFault ? Duration.ofSeconds(2) : TestingClient.PATIENCE)
-                    .build());
+            JetStream js = client.jetStream();
             for (boolean more = true; more; ) {
                 more = writing.get();
                 for (int i = 0; i < streams; i++) {
@@ -194,7 +191,11 @@ class BalancerWireTest {
     /** A publish that meets a killed node is sent again with the same id, as the guide tells clients to. */
     private void publish(JetStream js, int stream, boolean duringFault) throws Exception {
         String text = Long.toString(acknowledged[stream] + 1);
-        PublishOptions id = PublishOptions.builder().messageId(text).build();
+        // These options have a timeout of their own, 2 s by default.
+        PublishOptions id = PublishOptions.builder()
+                .messageId(text)
+                .streamTimeout(duringFault ? Duration.ofSeconds(2) : TestingClient.PATIENCE)
+                .build();
         Callable<PublishAck> send = () -> js.publish("S" + stream, text.getBytes(StandardCharsets.UTF_8), id);
         ConditionFactory paced =
                 await("an acknowledgement of S" + stream).pollInSameThread().pollDelay(Duration.ofMillis(20));
