@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters holds failover sourcing schemas mqtt cluster balancer metadata elections"
+SIMULATIONS="stream replicated deadletters holds failover standby resends sourcing schemas mqtt cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -17,6 +17,8 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   archive     only the runs of the four above that archive their streams in a failing object store
   schemas     three nodes: schema checks and producer headers under the faults of replicated
   mqtt        three nodes: MQTT sessions, takeovers and wills under the faults of replicated
+  standby     an origin and its failover mirror under faults: a promotion yields a state that the origin had
+  resends     a client's node resends while leaders die, pause and move: each publish is stored once, in order
   balancer    100 modelled nodes that join, fail, drain and fill: the plan heals, spreads and comes to rest
   metadata    the metadata's log and snapshots on three nodes
   elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
@@ -31,6 +33,8 @@ sim_test() {
     deadletters) echo DeadLetterSimulationTest ;;
     holds) echo HoldSimulationTest ;;
     failover) echo FailoverSimulationTest ;;
+    standby) echo 'StandbyModelTest#aPromotion*' ;;
+    resends) echo ResendSimulationTest ;;
     schemas) echo SchemaSimulationTest ;;
     mqtt) echo MqttSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;

@@ -12,12 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Publishes without ids from a node that lives, while leaders die, pause, hand over and lose their stream to another group. */
+@Tag("generated")
 class ResendSimulationTest {
     private static final String HOME = "n1";
 
@@ -112,13 +111,17 @@ class ResendSimulationTest {
         run(millis, true);
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("penstock.seeds", 3));
+    @Test
+    void shortFaultsFailNoPublish() {
+        Seeds.play("resends", 20, seed -> new ResendSimulationTest().playShortFaults(seed));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void shortFaultsFailNoPublish(long seed) {
+    @Test
+    void longFaultsStoreNothingTwiceOrAgainstItsAnswer() {
+        Seeds.play("resends-long", 20, seed -> new ResendSimulationTest().playLongFaults(seed));
+    }
+
+    private void playShortFaults(long seed) {
         start(seed, seed % 3 == 0 ? 5 : 3, "");
         sender.publish("0");
         sender.reconnect();
@@ -138,9 +141,7 @@ class ResendSimulationTest {
         assertThat(sender.repeats).isPositive();
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void longFaultsStoreNothingTwiceOrAgainstItsAnswer(long seed) {
+    private void playLongFaults(long seed) {
         start(100 + seed, 3, "");
         for (int i = 0; i < 4; i++) {
             fault(3000 + cluster.nodes.random().nextInt(5000));

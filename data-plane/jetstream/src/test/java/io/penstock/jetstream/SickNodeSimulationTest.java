@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes in virtual time whose measurements are given. They exchange real reports and act on them, except that the simulated
  * engine does not resign; {@code SickLeaderTest} and {@code SickNodeWireTest} cover that.
  */
+@Tag("generated")
 class SickNodeSimulationTest {
     private static final long MILLI = 1_000_000;
     private static final int SEEDS = 20;
