@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Leaders step down because an account asks for it. Other accounts share the group and are spared: what their consumers
@@ -26,6 +27,8 @@ public final class StepDowns {
 
     /** A follower that takes longer to say whether it is nearly full is taken to have room. */
     private static final long MAX_ANSWER_NANOS = 250_000_000L;
+
+    private static final long SECOND_OFFER_NANOS = 1_000_000_000L;
 
     /** By group, the term whose end is asked for. */
     private final Map<String, Long> ending = new HashMap<>();
@@ -44,8 +47,24 @@ public final class StepDowns {
         long wait = Math.max(0, LEAST_TERM_NANOS - group.context().ledNanos());
         var _ = group.context().loop().schedule(wait, () -> due.complete(null));
         return due.thenCompose(_ -> withRoom(account.host().hosts().groups(), group, raft, successor))
-                .thenCompose(next -> term == raft.term() ? group.transferLeadership(next, account.name()) : overtaken())
+                .thenCompose(next -> offer(
+                        group,
+                        () -> term == raft.term() ? group.transferLeadership(next, account.name()) : overtaken()))
                 .whenComplete((done, failure) -> ending.remove(raft.name(), term));
+    }
+
+    /** A follower that has just returned from a pause takes an offer for an old one, so a prompt refusal gets a second offer. */
+    private static CompletionStage<Void> offer(HostedGroup group, Supplier<CompletionStage<Void>> transfer) {
+        GroupLoop loop = group.context().loop();
+        long again = loop.steady() + SECOND_OFFER_NANOS;
+        return transfer.get().exceptionallyCompose(failure -> {
+            if (!group.leading() || loop.steady() >= again) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            CompletableFuture<Void> due = new CompletableFuture<>();
+            var _ = loop.schedule(again - loop.steady(), () -> due.complete(null));
+            return due.thenCompose(_ -> transfer.get());
+        });
     }
 
     /** A full leader refuses the publishes of all accounts, so a node with room does not transfer to a nearly full one. */
