@@ -50,6 +50,18 @@ class RaftStallTest {
         rig.until("four lost heartbeats", () -> lost.get() >= 4 || leader.group.role() != ReplicatedLog.Role.LEADER);
     }
 
+    /** Only a group without a leader is recovered. */
+    @Test
+    void aLeaderDoesNotWaitForAVoterThatHasLostItsStore() {
+        followers.forEach(rig::kill);
+        rig.wipe(followers.getFirst());
+        rig.revive(followers.getFirst());
+        rig.propose(leader.name, 2);
+
+        rig.until("the step-down", () -> leader.group.role() != ReplicatedLog.Role.LEADER);
+        assertThat(rig.machine(leader.name).numbers()).containsExactly(1L);
+    }
+
     @Test
     void aLeaderLosesItsLeaseLongBeforeItsRole() {
         long term = leader.group.term();

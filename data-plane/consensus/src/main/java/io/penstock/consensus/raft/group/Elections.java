@@ -23,6 +23,7 @@ import io.penstock.consensus.raft.election.PreVote;
 import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.membership.PeerNames;
 import io.penstock.consensus.raft.rpc.ElectionRules;
+import io.penstock.consensus.raft.rpc.LinkRpcClient;
 import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.Rpc;
 import io.penstock.consensus.raft.rpc.SerialExecutor;
@@ -96,10 +97,30 @@ final class Elections implements ElectionRules {
 
     @Override
     public int stepDownMillis(int standard) {
+        if (needsUncountedVoter()) {
+            return -1;
+        }
         boolean olderVoter = state.members().voters().stream()
                 .mapToInt(node.links()::version)
                 .anyMatch(version -> version > 0 && !ClusterFeature.WAITING_LEADERS.isSupportedBy(version));
         return olderVoter ? standard : millis(candidacy.stepDownNanos(System.nanoTime()));
+    }
+
+    /** SOFAJRaft takes such a voter's answers to its probes for signs of life, and would lead without a majority for ever. */
+    private boolean needsUncountedVoter() {
+        LinkRpcClient client = engine.client();
+        return client != null
+                && state.members().quorums().stream()
+                        .filter(voters -> voters.stream().anyMatch(client::isUncounted))
+                        .anyMatch(voters -> 2
+                                        * voters.stream()
+                                                .filter(voter -> counts(client, voter))
+                                                .count()
+                                <= voters.size());
+    }
+
+    private boolean counts(LinkRpcClient client, String voter) {
+        return voter.equals(node.name()) || (node.links().up(voter) && !client.isUncounted(voter));
     }
 
     private static int millis(long nanos) {

@@ -21,6 +21,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.membership.PeerNames;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -37,6 +38,7 @@ public final class LinkRpcClient implements RpcClient {
 
     private final Map<String, FollowerProgress> followers = new ConcurrentHashMap<>();
     private final Map<String, CommitNotifier> tidings = new ConcurrentHashMap<>();
+    private final Set<String> uncounted = ConcurrentHashMap.newKeySet();
     private PeerLinks links;
     private GroupOptions options;
     private volatile ReplicatorGroup replicators;
@@ -66,6 +68,12 @@ public final class LinkRpcClient implements RpcClient {
     public void forgetFollowers() {
         followers.clear();
         tidings.clear();
+        uncounted.clear();
+    }
+
+    /** Whether a voter's last answer said that it has lost its state, and so counts for no majority. */
+    public boolean isUncounted(String node) {
+        return uncounted.contains(node);
     }
 
     @Override
@@ -232,10 +240,12 @@ public final class LinkRpcClient implements RpcClient {
             return;
         }
         if (message instanceof AppendEntriesResponse response && Rpc.isLearned(answer) && !options.learns(node)) {
+            uncounted.add(node);
             learned(sent, response, callback);
             return;
         }
         if (message instanceof AppendEntriesResponse response) {
+            uncounted.remove(node);
             // An answer to entries does not say how far its log goes.
             long now = System.nanoTime();
             if (response.getTerm() == sent.term()) {
