@@ -198,6 +198,11 @@ class ReleasedStoresWireTest {
                 continue;
             }
             JsonNode answer = ask(client, subject, recorded.path("body").asText());
+            if (subject.equals("$JS.API.CONSUMER.INFO.STANDBY_WEST.runner")) {
+                // A cut gives a copied consumer the creation time of its original.
+                JsonNode original = ask(client, "$JS.API.CONSUMER.INFO.STANDBY.runner", "");
+                recorded.withObjectProperty("answer").set("created", original.required("created"));
+            }
             List<String> differences = new ArrayList<>();
             compare("", recorded.path("answer"), answer, List.of(ignored), differences);
             assertThat(differences).as("%s %s", subject, recorded.path("body")).isEmpty();
