@@ -29,7 +29,7 @@ public final class RequestQueue {
     /** Bounds what one {@link #step} sends, so that the event loop serves other accounts in between. */
     private static final long STEP_BYTES = 1 << 20;
 
-    /** A leader that answers nothing for this long may be gone. No election begins sooner. */
+    /** A leader that answers nothing for this long may be gone, so messages no longer bypass the queue. */
     private static final long STALL_NANOS = 1_000_000_000L;
 
     /** A request without an answer is forgotten after this time. */
@@ -350,7 +350,7 @@ public final class RequestQueue {
         return !open.isEmpty();
     }
 
-    /** Whether the queue can be dropped. After a wait in vain it stays for a while, so that later requests fail quickly. */
+    /** Whether the queue can be dropped. After a timeout it stays for a while, so that later requests fail quickly. */
     public synchronized boolean isIdle(long now) {
         return open.isEmpty()
                 && abandoned.isEmpty()

@@ -59,7 +59,7 @@ final class StreamSender {
         if (queue.isFull(!fits || memory.isShortOfSpare())) {
             queue.resumeLater(message.pausePublisher());
         }
-        // Nobody would hear a refusal without a reply subject, so a silent leader is the better chance.
+        // Without memory, a message with no reply subject takes ordinary routing, because a refusal would be silent.
         if (!fits && (queue.mayBypass(now) || (message.replySlice().isEmpty() && !queue.hasUnsent()))) {
             return false;
         }
