@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -34,51 +33,48 @@ record FailbackPlan(
         Optional<JsonNode> get(String stream, ObjectNode query);
     }
 
-    /** The first sequence at which a superseded stream may have a message that the live one never had. In doubt it is 1. */
+    /**
+     * The first sequence at which a superseded stream may have a message that the live one never had. The superseded one
+     * may have been restored or created again, so only a message that both hold proves a common past. Without one it is 1.
+     */
     static long firstUncopied(StreamInfo old, StreamInfo live, Messages messages) {
-        if (FailoverMetadata.promotions(live.config()) != FailoverMetadata.promotions(old.config()) + 1) {
-            return 1;
+        long copied = Math.min(old.lastSeq(), copiedWhole(old, live));
+        for (long back = 0; back < copied; back = 2 * back + 1) {
+            if (messages.get(old.name(), at(copied - back))
+                    .filter(own -> isIn(live.name(), own, messages))
+                    .isPresent()) {
+                return copied - back + 1;
+            }
+        }
+        return 1;
+    }
+
+    /** The sequence up to which the live stream got all that its origin had; 0 in doubt. */
+    private static long copiedWhole(StreamInfo old, StreamInfo live) {
+        if (FailoverMetadata.promotions(live.config()) != FailoverMetadata.promotions(old.config()) + 1
+                || live.state().hasNonNull("lost")) {
+            return 0;
         }
         // A mirror of 0.4.0, or one with a gap, can lack messages anywhere. Its promotion has no time and no decision.
         Optional<FailoverMetadata.Skipped> skipped = FailoverMetadata.skipped(live.config());
         if (skipped.isEmpty()) {
-            boolean decided = FailoverMetadata.handedOverTo(old.config(), live.name());
-            return decided && same(old, live, old.lastSeq(), messages).orElse(true) ? old.lastSeq() + 1 : 1;
+            return FailoverMetadata.handedOverTo(old.config(), live.name()) ? old.lastSeq() : 0;
         }
-        Optional<Instant> stateAt = FailoverMetadata.promotedStateAt(live.config());
-        long copied = skipped.get().first() - 1;
-        // An origin that was created again or restored has other messages under the copied sequences.
-        if (stateAt.isEmpty() || old.lastSeq() < copied) {
-            return 1;
-        }
-        Optional<Boolean> same = same(old, live, copied, messages);
-        if (same.isPresent()) {
-            return same.get() ? copied + 1 : 1;
-        }
-        ObjectNode later = JsonNodeFactory.instance
-                .objectNode()
-                .put("start_time", stateAt.get().toString());
-        return messages.get(old.name(), later)
-                .map(message -> Math.min(message.path("seq").asLong(), copied + 1))
-                .orElse(copied + 1);
+        return FailoverMetadata.promotedStateAt(live.config()).isPresent()
+                ? skipped.get().first() - 1
+                : 0;
     }
 
-    /** Whether both have the same message at a sequence; empty if one has none. */
-    private static Optional<Boolean> same(StreamInfo old, StreamInfo live, long sequence, Messages messages) {
-        ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", Math.max(1, sequence));
-        return messages.get(old.name(), query)
-                .flatMap(own -> messages.get(live.name(), query)
-                        .map(copy -> copy.path("time").equals(own.path("time"))));
+    /** Whether a stream has a copy of the message. A copy keeps the sequence and the time. */
+    static boolean isIn(String stream, JsonNode message, Messages messages) {
+        return messages.get(stream, at(message.path("seq").asLong()))
+                .filter(copy -> copy.path("time").equals(message.path("time"))
+                        && copy.path("data").equals(message.path("data")))
+                .isPresent();
     }
 
-    /** False once a purge or a limit has removed the side stream's first messages. */
-    boolean isKept(Messages messages) {
-        return messages.get(stream, next(keptFrom))
-                .map(first -> JsonNodeFactory.instance
-                        .objectNode()
-                        .put("seq", first.path("seq").asLong()))
-                .map(query -> messages.get(side, query).isPresent())
-                .orElse(true);
+    private static ObjectNode at(long sequence) {
+        return JsonNodeFactory.instance.objectNode().put("seq", sequence);
     }
 
     /** The superseded stream's replacement. It has as many replicas as before, whatever the live stream has. */
@@ -98,7 +94,7 @@ record FailbackPlan(
 
     /** The query for the first message from a sequence on. */
     static ObjectNode next(long sequence) {
-        return JsonNodeFactory.instance.objectNode().put("seq", sequence).put("next_by_subj", ">");
+        return at(sequence).put("next_by_subj", ">");
     }
 
     /** No part contains a space. */

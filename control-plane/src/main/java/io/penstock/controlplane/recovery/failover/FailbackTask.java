@@ -21,6 +21,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +34,9 @@ class FailbackTask implements DueHandler {
     private static final Duration POLL = Duration.ofSeconds(1);
     /** An aborted promotion has paused the live stream, so the next attempt must not follow at once. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
+
+    /** Other due tasks wait while one run compares messages. */
+    private static final Duration MAX_COMPARING = Duration.ofSeconds(3);
 
     private static final Duration LONGEST = Duration.ofHours(24);
     /** A mirror with a younger state can catch up within a planned promotion. */
@@ -97,6 +101,7 @@ class FailbackTask implements DueHandler {
     public void run(DueTasks.Task task) {
         String[] ref = task.ref().split(" ", 2);
         FailbackPlan plan = FailbackPlan.decode(ref[1]);
+        FailbackProgress progress = FailbackProgress.decode(ref[1]);
         Operations.View operation = tenancy.runAs(task.orgId(), scope -> operations.get(scope, ref[0]));
         if (!operation.state().equals("waiting")) {
             return;
@@ -107,7 +112,7 @@ class FailbackTask implements DueHandler {
                         .count()];
         Operations.Step outcome = clock.instant().isAfter(operation.createdAt().plus(LONGEST))
                 ? new Operations.Step(step.word(), "failed", "It did not finish within 24 hours.")
-                : attempt(step, task, plan);
+                : attempt(step, task, plan, progress);
         tenancy.runAs(task.orgId(), scope -> {
             switch (operations.report(scope, operation.id(), outcome).state()) {
                 case "succeeded" ->
@@ -122,23 +127,25 @@ class FailbackTask implements DueHandler {
                             "stream.promoted",
                             operation.target(),
                             Map.of("error", outcome.error(), "operation", operation.id()));
-                default ->
+                default -> {
+                    due.remove(KIND, task.ref());
                     due.add(
                             scope,
                             KIND,
-                            task.ref(),
+                            String.join(" ", operation.id(), plan.encode(), progress.encode()),
                             task.accountId(),
                             clock.instant().plus(outcome.error() == null ? POLL : AFTER_REFUSAL));
+                }
             }
             return null;
         });
     }
 
-    private Operations.Step attempt(Step step, DueTasks.Task task, FailbackPlan plan) {
+    private Operations.Step attempt(Step step, DueTasks.Task task, FailbackPlan plan, FailbackProgress progress) {
         try {
             boolean done = switch (step) {
                 case KEEP_UNCOPIED -> plan.side().isEmpty() || keep(task, plan);
-                case REPLACE_WITH_MIRROR -> replace(task, plan);
+                case REPLACE_WITH_MIRROR -> replace(task, plan, progress);
                 case PROMOTE -> promote(task, plan);
             };
             return new Operations.Step(step.word(), done ? "succeeded" : "running", null);
@@ -185,7 +192,7 @@ class FailbackTask implements DueHandler {
         }
     }
 
-    private boolean replace(DueTasks.Task task, FailbackPlan plan) {
+    private boolean replace(DueTasks.Task task, FailbackPlan plan, FailbackProgress progress) {
         String account = task.accountId();
         StreamInfo live = living(task, plan.live());
         ObjectNode mirror = plan.mirrorOf(live);
@@ -196,18 +203,29 @@ class FailbackTask implements DueHandler {
                 return true;
             }
             requireUnchanged(old, plan);
-            requireReplaced(old, live);
-            if (!plan.side().isEmpty()) {
-                var _ = living(task, plan.side());
-                if (!plan.isKept((stream, query) -> jetStream.message(account, stream, query))) {
-                    throw conflict(plan.side() + " has lost messages to a purge or a limit. Fail back again.");
-                }
+            if (!plan.side().isEmpty() && !isKept(task, plan, progress)) {
+                return false;
             }
+            // Comparing takes time, so both streams are read again.
+            old = living(task, plan.stream());
+            requireUnchanged(old, plan);
+            requireReplaced(old, living(task, plan.live()));
             jetStream.delete(account, "STREAM.DELETE." + plan.stream());
         }
         jetStream.in(plan.region()).call(account, "STREAM.CREATE." + plan.stream(), mirror);
         opened.fire(new StreamOpened(account, plan.stream(), false));
         return true;
+    }
+
+    private boolean isKept(DueTasks.Task task, FailbackPlan plan, FailbackProgress progress) {
+        Instant end = clock.instant().plus(MAX_COMPARING);
+        FailbackPlan.Messages messages = (stream, query) -> jetStream.message(task.accountId(), stream, query);
+        return progress.compare(
+                        plan,
+                        living(task, plan.side()),
+                        messages,
+                        () -> clock.instant().isBefore(end))
+                && progress.isAbout(living(task, plan.side()));
     }
 
     private boolean promote(DueTasks.Task task, FailbackPlan plan) {
@@ -239,6 +257,11 @@ class FailbackTask implements DueHandler {
     static void requireReplaced(StreamInfo old, StreamInfo live) {
         if (!old.isSuperseded() || !live.formerNames().contains(old.name())) {
             throw conflict(live.name() + " is not a promoted failover mirror of " + old.name() + ".");
+        }
+        for (StreamInfo stream : List.of(old, live)) {
+            if (!stream.namesakes().isEmpty()) {
+                throw conflict("Two regions have a stream named " + stream.name() + ". Resolve that conflict first.");
+            }
         }
         for (String subject : old.subjects()) {
             if (live.subjects().stream().noneMatch(taken -> SubjectPatterns.isWithin(subject, taken))) {

@@ -100,11 +100,13 @@ class Failbacks {
         access.requireOpen(account, region);
         var _ = MirrorForm.of(live, region, old.name(), true);
 
-        long from = FailbackPlan.firstUncopied(old, live, (stream, query) -> jetStream.message(account, stream, query));
-        String side =
-                jetStream.message(account, old.name(), FailbackPlan.next(from)).isEmpty()
-                        ? ""
-                        : FailbackPlan.sidePrefix(old.name()) + STAMP.format(clock.instant());
+        long uncopied =
+                FailbackPlan.firstUncopied(old, live, (stream, query) -> jetStream.message(account, stream, query));
+        Optional<Long> first = jetStream
+                .message(account, old.name(), FailbackPlan.next(uncopied))
+                .map(message -> message.path("seq").asLong());
+        long from = first.orElse(uncopied);
+        String side = first.isEmpty() ? "" : FailbackPlan.sidePrefix(old.name()) + STAMP.format(clock.instant());
         if (!side.isEmpty()) {
             ObjectNode config =
                     JsonNodeFactory.instance.objectNode().put("name", side).put("num_replicas", old.replicas());

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.LiveStreams;
 import java.util.List;
@@ -140,16 +141,19 @@ class FailoverTest {
         StreamInfo decided = new StreamInfo(
                 json(
                         "{'config':{'retention':'workqueue','metadata':{'penstock.successor':'west/M'}},'state':{'last_seq':10}}"));
-        FailbackPlan.Messages unknown = (_, _) -> Optional.empty();
+        FailbackPlan.Messages same = (_, query) -> message(query.get("seq").asLong(), "same");
+        StreamInfo damaged = promoted(1, UNPLANNED + DATED);
+        damaged.state().withObjectProperty("lost").put("bytes", 1);
 
-        assertThat(FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED + DATED), unknown))
+        assertThat(FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED + DATED), same))
                 .isEqualTo(8);
-        assertThat(FailbackPlan.firstUncopied(decided, promoted(1, ""), unknown))
-                .isEqualTo(11);
+        assertThat(FailbackPlan.firstUncopied(decided, promoted(1, ""), same)).isEqualTo(11);
         assertThat(List.of(
-                        FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED), unknown),
-                        FailbackPlan.firstUncopied(at(10), promoted(2, UNPLANNED + DATED), unknown),
-                        FailbackPlan.firstUncopied(at(10), promoted(1, ""), unknown),
+                        FailbackPlan.firstUncopied(queue, promoted(1, UNPLANNED), same),
+                        FailbackPlan.firstUncopied(queue, damaged, same),
+                        FailbackPlan.firstUncopied(at(10), promoted(2, UNPLANNED + DATED), same),
+                        FailbackPlan.firstUncopied(at(10), promoted(1, ""), same),
+                        FailbackPlan.firstUncopied(decided, promoted(1, ""), (_, _) -> Optional.empty()),
                         FailbackPlan.firstUncopied(decided, promoted(1, ""), (stream, _) -> message(10, stream))))
                 .containsOnly(1L);
     }
@@ -162,24 +166,74 @@ class FailoverTest {
     @Test
     void failingBackKeepsWhatARecreatedOrRestoredOriginHasUnderCopiedSequences() throws JsonProcessingException {
         StreamInfo live = promoted(1, UNPLANNED + DATED);
-        assertThat(FailbackPlan.firstUncopied(at(2), live, (_, _) -> Optional.empty()))
+        assertThat(FailbackPlan.firstUncopied(at(10), live, (_, _) -> Optional.empty()))
                 .isEqualTo(1);
-        assertThat(FailbackPlan.firstUncopied(at(10), live, (stream, _) -> message(7, stream)))
-                .isEqualTo(1);
-        assertThat(FailbackPlan.firstUncopied(at(10), live, (_, _) -> message(7, "same")))
-                .isEqualTo(8);
-        FailbackPlan.Messages newerFromFour = (_, query) -> message(4, "").filter(_ -> query.has("start_time"));
-        assertThat(FailbackPlan.firstUncopied(at(10), live, newerFromFour)).isEqualTo(4);
+        FailbackPlan.Messages sameUpToFour = (stream, query) -> {
+            long sequence = query.get("seq").asLong();
+            return message(sequence, sequence <= 4 ? "same" : stream);
+        };
+        assertThat(FailbackPlan.firstUncopied(at(10), live, sameUpToFour)).isEqualTo(5);
     }
 
     private static final FailbackPlan PLAN = new FailbackPlan("O", "", 10, "east", false, "M", "SIDE", 8, 3, false);
 
-    @Test
-    void failingBackStopsForAPurgedSideStreamAndForNewProtection() throws JsonProcessingException {
-        assertThat(PLAN.isKept((_, _) -> message(8, ""))).isTrue();
-        assertThat(PLAN.isKept((stream, _) -> message(8, "").filter(_ -> stream.equals("O"))))
-                .isFalse();
+    /** One run, which has time for one message. */
+    private static boolean compare(FailbackProgress progress, List<Integer> old, List<Integer> side) {
+        ObjectNode info = JsonNodeFactory.instance.objectNode();
+        info.putObject("state")
+                .put("messages", side.size())
+                .put("first_seq", side.getFirst())
+                .put("last_seq", 11);
+        FailbackPlan.Messages messages = (stream, query) -> {
+            int asked = query.get("seq").asInt();
+            List<Integer> stored = stream.equals("O") ? old : side;
+            return stored.stream()
+                    .filter(sequence -> query.has("next_by_subj") ? sequence >= asked : sequence == asked)
+                    .findFirst()
+                    .flatMap(sequence -> message(sequence, ""));
+        };
+        return progress.compare(PLAN, new StreamInfo(info), messages, () -> false);
+    }
 
+    private static int runsToCompare(FailbackProgress from, List<Integer> old, List<Integer> side) {
+        int runs = 1;
+        for (FailbackProgress progress = from; !compare(progress, old, side); runs++) {
+            progress = FailbackProgress.decode(PLAN.encode() + " " + progress.encode());
+        }
+        return runs;
+    }
+
+    @Test
+    void onlyASideStreamWithGapsIsComparedMessageByMessage() {
+        assertThat(runsToCompare(
+                        FailbackProgress.decode(PLAN.encode()), List.of(7, 8, 9, 10, 11), List.of(8, 9, 10, 11)))
+                .isEqualTo(2);
+        assertThat(runsToCompare(new FailbackProgress(), List.of(8, 10, 11), List.of(8, 10, 11)))
+                .isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9, 11})
+    void failingBackStopsWhenTheSideStreamLosesAnyMessage(int lost) {
+        // Message 10 has expired in the origin, so both have three in the end.
+        List<Integer> old = List.of(8, 9, 11);
+        List<Integer> whole = List.of(8, 9, 10, 11);
+        List<Integer> rest = whole.stream().filter(sequence -> sequence != lost).toList();
+        FailbackProgress progress = new FailbackProgress();
+        assertThat(compare(progress, old, whole)).isFalse();
+        assertThatThrownBy(() -> runsToCompare(progress, old, rest)).hasMessageContaining("lost message " + lost);
+    }
+
+    @Test
+    void failingBackRefusesANameThatTwoRegionsHave() throws JsonProcessingException {
+        StreamInfo old = new StreamInfo(
+                json("{'config':{'name':'O'},'superseded_by':{},'conflicts':[{'kind':'name','region':'north'}]}"));
+        assertThatThrownBy(() -> FailbackTask.requireReplaced(old, promoted(1, "")))
+                .hasMessageContaining("Two regions");
+    }
+
+    @Test
+    void failingBackStopsForNewProtection() throws JsonProcessingException {
         FailbackTask.requireUnchanged(at(10), PLAN);
         StreamInfo guarded = new StreamInfo(
                 json("{'config':{'metadata':{'penstock.deletion_protection':'true'}},'state':{'last_seq':10}}"));

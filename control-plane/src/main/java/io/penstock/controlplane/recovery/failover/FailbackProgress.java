@@ -1,0 +1,70 @@
+package io.penstock.controlplane.recovery.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** What one run of a {@link FailbackTask} passes to the next. */
+final class FailbackProgress {
+    /** The side stream has all that it must keep below this sequence, while its state is {@link #sideState}. */
+    private long comparedBelow;
+
+    private String sideState = "";
+
+    /**
+     * Goes on comparing the superseded stream with its side stream. Equal counts would prove nothing, because messages
+     * expire in the superseded one. Throws 409 if the side stream lacks a message.
+     *
+     * @return false if the time ran out first
+     */
+    boolean compare(FailbackPlan plan, StreamInfo side, FailbackPlan.Messages messages, BooleanSupplier hasTime) {
+        if (!isAbout(side)) {
+            sideState = stateOf(side);
+            comparedBelow = plan.keptFrom();
+        }
+        boolean gapless = side.messages() == side.lastSeq() - side.firstSeq() + 1;
+        do {
+            Optional<JsonNode> own = messages.get(plan.stream(), FailbackPlan.next(comparedBelow));
+            if (own.isEmpty()) {
+                return true;
+            }
+            long sequence = own.get().path("seq").asLong();
+            if (!FailbackPlan.isIn(plan.side(), own.get(), messages)) {
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        plan.side() + " has lost message " + sequence
+                                + " to a purge, a deletion or a limit. Fail back again.");
+            }
+            comparedBelow = Math.max(sequence, gapless ? side.lastSeq() : 0) + 1;
+        } while (hasTime.getAsBoolean());
+        return false;
+    }
+
+    /** Whether the side stream is unchanged since the comparison began. */
+    boolean isAbout(StreamInfo side) {
+        return sideState.equals(stateOf(side));
+    }
+
+    private static String stateOf(StreamInfo side) {
+        return side.created().asText() + "/" + side.lastSeq() + "/" + side.messages();
+    }
+
+    /** One word. */
+    String encode() {
+        return comparedBelow + "," + sideState;
+    }
+
+    /** Reads the last word of a task. A new task has none of this form. */
+    static FailbackProgress decode(String task) {
+        String[] parts = task.substring(task.lastIndexOf(' ') + 1).split(",", -1);
+        FailbackProgress progress = new FailbackProgress();
+        if (parts.length > 1) {
+            progress.comparedBelow = Long.parseLong(parts[0]);
+            progress.sideState = parts[1];
+        }
+        return progress;
+    }
+}
