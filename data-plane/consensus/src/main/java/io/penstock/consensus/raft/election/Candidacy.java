@@ -74,6 +74,9 @@ public final class Candidacy {
 
     private long askedAt;
 
+    /** The term of the vote that this replica is casting, for itself or another; 0 for none. */
+    private long votingTerm;
+
     /**
      * @param processStart when this process started
      * @param hasPast whether an earlier process may have acknowledged a leader for this replica
@@ -87,13 +90,19 @@ public final class Candidacy {
         this.quietUntil = now;
     }
 
-    /** An append or a heartbeat arrived. */
-    public synchronized void heardLeader(String leader, long term, long now) {
+    /** An append or a heartbeat arrived. Returns false if it must not be acknowledged, because a vote is being cast. */
+    public synchronized boolean heardLeader(String leader, long term, long now) {
         if (term >= heardTerm || now - heardAt >= electionNanos) {
             heard = leader;
             heardTerm = term;
             heardAt = now;
         }
+        return term >= votingTerm;
+    }
+
+    /** The engine has handled the vote that {@link #breaksPromise} or {@link #stands} allowed. */
+    public synchronized void voteEnded() {
+        votingTerm = 0;
     }
 
     /** Whether the lease of the present term's leader may rest on this replica. */
@@ -139,7 +148,11 @@ public final class Candidacy {
                 && now - askedAt < electionNanos;
         // A candidate may stall for any time between its pre-vote and its request.
         boolean heldPreVote = justAsked || grantedPreVotes.getOrDefault(request.candidate(), -1L) == request.term();
-        return heldPreVote && boundToLeader(view, now) && !heard.equals(request.candidate());
+        if (heldPreVote && boundToLeader(view, now) && !heard.equals(request.candidate())) {
+            return true;
+        }
+        votingTerm = request.term();
+        return false;
     }
 
     /**
@@ -222,6 +235,7 @@ public final class Candidacy {
             return false;
         }
         quietUntil = now + electionPause(random);
+        votingTerm = attempt.term() + 1;
         return true;
     }
 

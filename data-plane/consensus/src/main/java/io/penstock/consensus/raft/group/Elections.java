@@ -156,9 +156,10 @@ final class Elections implements ElectionRules {
                 state.willStand());
     }
 
-    void heardLeader(String peer, long term) {
-        candidacy.heardLeader(peer, term, System.nanoTime());
+    /** Returns whether the leader may be acknowledged. */
+    boolean heardLeader(String peer, long term) {
         cause.heard(peer, term);
+        return candidacy.heardLeader(peer, term, System.nanoTime());
     }
 
     /** Whether this replica takes over from the leader of a term, which asks for that. */
@@ -214,12 +215,21 @@ final class Elections implements ElectionRules {
         if (!request.preVote()) {
             lease.sawTerm(request.term());
         }
-        Message answer =
-                request.preVote() ? present.handlePreVoteRequest(vote) : present.handleRequestVoteRequest(vote);
+        Message answer = request.preVote()
+                ? present.handlePreVoteRequest(vote)
+                : cast(() -> present.handleRequestVoteRequest(vote));
         if (answer instanceof RequestVoteResponse response) {
             candidacy.answered(view(), request, response.getGranted(), System.nanoTime(), ThreadLocalRandom.current());
         }
         replies.sendResponse(answer);
+    }
+
+    private Message cast(Supplier<Message> vote) {
+        try {
+            return vote.get();
+        } finally {
+            candidacy.voteEnded();
+        }
     }
 
     private void hold(PreVote round) {
@@ -282,13 +292,13 @@ final class Elections implements ElectionRules {
         LOG.debug("group {}: {}, standing for election", state.group(), attempt.reason());
         node.counters().earlyElections().increment();
         String self = PeerNames.peer(node.name()).toString();
-        var _ = present.handleTimeoutNowRequest(
+        var _ = cast(() -> present.handleTimeoutNowRequest(
                 TimeoutNowRequest.newBuilder()
                         .setGroupId(engine.groupId())
                         .setServerId(self)
                         .setPeerId(self)
                         .setTerm(attempt.term())
                         .build(),
-                new RpcRequestClosure(Replies.NOBODY));
+                new RpcRequestClosure(Replies.NOBODY)));
     }
 }

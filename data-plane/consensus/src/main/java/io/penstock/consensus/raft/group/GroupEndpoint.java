@@ -134,7 +134,10 @@ public final class GroupEndpoint {
     /** Does not wait. */
     void append(AppendLane.Engine engine, AppendEntriesRequest append, Replies replies) {
         lease.sawTerm(append.getTerm());
-        elections.heardLeader(replies.getRemoteAddress(), append.getTerm());
+        if (!elections.heardLeader(replies.getRemoteAddress(), append.getTerm())) {
+            replies.sendError(RaftError.EBUSY, "this replica is voting in a later term");
+            return;
+        }
         resignation.heardLeader();
         if (refusedForDisk(append.getTerm(), replies)) {
             return;

@@ -40,6 +40,20 @@ class CandidacyTest {
     }
 
     @Test
+    void acknowledgesNoOlderLeaderWhileItCastsAVote() {
+        assertThat(voter.breaksPromise(VIEW, new VoteRequest("b", 2, false), SECOND))
+                .isFalse();
+        assertThat(voter.heardLeader("a", 1, SECOND)).isFalse();
+        voter.voteEnded();
+        assertThat(voter.heardLeader("a", 1, SECOND)).isTrue();
+
+        Attempt won = new Attempt(Attempt.Cause.PRE_VOTE_WON, "a", 1, 0);
+        assertThat(voter.stands(VIEW, won, 3 * SECOND, random)).isTrue();
+        assertThat(voter.heardLeader("a", 1, 3 * SECOND)).isFalse();
+        assertThat(voter.heardLeader("b", 2, 3 * SECOND)).isTrue();
+    }
+
+    @Test
     void itsOwnPauseIsNotTheLeadersSilenceAndMakesAnOfferStale() {
         assertThat(voter.missesLeader("a", 60 * SECOND)).isFalse();
         assertThat(voter.offerMayBeStale(60 * SECOND)).isTrue();
