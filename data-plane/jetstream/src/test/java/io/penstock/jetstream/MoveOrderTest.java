@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.group.PeerQuestion;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -123,7 +124,59 @@ class MoveOrderTest {
         start(region);
         moveAndPublishThree();
         nodes.crash("n1", false);
-        assertStoredInOrderAfter(5 * SECOND / 2);
+        assertStoredInOrderAfter(4 * SECOND);
+    }
+
+    /** Publishes all through the move, so that some publishes wait at the source. */
+    private void moveUnderLoad(String region, long sourceLateness) {
+        start(region);
+        nodes.lateness.put("n1", sourceLateness);
+        nodes.move("S", OTHER);
+        publishUntil(() -> nodes.nodes.get("n2").stream("S") != null);
+    }
+
+    private void assertSomeFailAndTheRestIsInOrder() {
+        nodes.cluster.run(8 * SECOND);
+        List<Integer> stored = acks.messages.stream()
+                .filter(ack -> TestingNode.json(ack).has("seq"))
+                .map(ack -> Integer.valueOf(ack.subject().substring("acks.".length())))
+                .toList();
+        assertThat(stored).isSorted().doesNotHaveDuplicates().endsWith(sent).hasSizeLessThan(sent);
+        assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(stored.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void keepsOrderWhenTheSourceStallsForThreeSeconds(String region) {
+        moveUnderLoad(region, 3 * SECOND);
+        publishForASecond();
+        assertStoredInOrderAfter(4 * SECOND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void storesNothingThatTheSourceForwardsAfterTheHoldTimedOut(String region) {
+        moveUnderLoad(region, 5 * SECOND);
+        publishForASecond();
+        assertSomeFailAndTheRestIsInOrder();
+    }
+
+    @Test
+    void theTargetsNextLeaderStoresNothingTwiceOrOutOfOrder() {
+        moveUnderLoad("", 3 * SECOND);
+        nodes.moveOther("n3");
+        publishForASecond();
+        assertSomeFailAndTheRestIsInOrder();
+    }
+
+    @Test
+    void aPlannedTransferWaitsForTheSource() {
+        moveUnderLoad("", SECOND / 2);
+        publish();
+        AtomicInteger answeredBefore = new AtomicInteger();
+        nodes.nodes.get("n2").groups.get(1).engine.leaders().settle(() -> answeredBefore.set(acks.messages.size()));
+        assertStoredInOrderAfter(2 * SECOND);
+        assertThat(answeredBefore).hasValue(sent);
     }
 
     @Test

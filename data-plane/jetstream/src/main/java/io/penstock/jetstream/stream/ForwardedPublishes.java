@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -22,7 +23,8 @@ import java.util.zip.CRC32C;
  * subject, headers and payload. Owned by the loop.
  *
  * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
- * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound.
+ * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
+ * times out or this group's leader changes, direct publishes go first, and what the source forwards afterwards is not stored.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
@@ -35,7 +37,7 @@ public final class ForwardedPublishes {
     private static final long LONGEST = 30_000_000_000L;
 
     /** The hold ends when the source forwards nothing for this long, because it may have died. */
-    private static final long MAX_SILENCE_NANOS = 2_000_000_000L;
+    private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
 
     private record Mark(String subject, String reply, long content) {
         static Mark of(PublishCommand command) {
@@ -73,8 +75,20 @@ public final class ForwardedPublishes {
 
     private GroupLoop.Timer end;
 
-    /** @param over runs when nothing is to be told apart any more */
-    ForwardedPublishes(GroupLoop loop, boolean regional, Runnable over) {
+    /** Completes when the hold ends. */
+    private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    private boolean sourceCaughtUp;
+
+    /** Whether a direct publish went ahead before the source had caught up. */
+    private boolean overtaken;
+
+    /**
+     * @param overtaken whether this leader has already taken a direct publish
+     * @param over runs when nothing is to be told apart any more
+     */
+    ForwardedPublishes(GroupLoop loop, boolean regional, boolean overtaken, Runnable over) {
+        this.overtaken = overtaken;
         this.regional = regional;
         this.loop = loop;
         this.over = over;
@@ -90,6 +104,8 @@ public final class ForwardedPublishes {
     void hold() {
         if (holding()) {
             holdTimeout.cancel();
+        } else {
+            released = new CompletableFuture<>();
         }
         holdTimeout = loop.schedule(MAX_SILENCE_NANOS, this::release);
     }
@@ -99,13 +115,20 @@ public final class ForwardedPublishes {
     }
 
     /** Ends the hold and runs what it held. */
-    void release() {
+    private void release() {
         if (holding()) {
             holdTimeout.cancel();
             holdTimeout = null;
             heldByMark.clear();
+            overtaken |= !sourceCaughtUp && !held.isEmpty();
             runReady();
+            released.complete(null);
         }
+    }
+
+    /** Runs the action when the hold has ended. */
+    void afterHold(Runnable action) {
+        var _ = released.thenRun(() -> loop.execute(action));
     }
 
     /** Drops, without an answer, the held publishes that the source may still forward to the next leader. */
@@ -133,6 +156,7 @@ public final class ForwardedPublishes {
 
     /** Lets a direct publish pass, holds it, or drops it because its forwarded copy came first. */
     Progress admit(PublishCommand command) {
+        overtaken |= !sourceCaughtUp && !holding();
         if (regional || command.numbered() != null) {
             if (holding()) {
                 held.add(command);
@@ -200,24 +224,31 @@ public final class ForwardedPublishes {
     /**
      * Takes what the leader of the group before passes on.
      *
+     * @param refused gets the reply subject of an overtaken publish that has no direct copy
      * @param caughtUp whether all that follows was routed after the nodes learned of this leader's subscription
      */
     void passedOn(
             ByteReader in,
             boolean caughtUp,
             Function<InboundMessage, PublishCommand> commands,
-            Consumer<PublishCommand> taken) {
+            Consumer<PublishCommand> taken,
+            Consumer<String> refused) {
         boolean last = in.bool();
         while (in.hasMore()) {
             boolean early = in.bool();
             String subject = in.latin();
             String reply = in.bool() ? in.latin() : null;
             PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
-            if (early || isNew(command)) {
+            if (overtaken) {
+                if (early || regional) {
+                    refused.accept(reply);
+                }
+            } else if (early || isNew(command)) {
                 taken.accept(command);
             }
         }
         if (last || (caughtUp && !regional)) {
+            sourceCaughtUp = true;
             release();
         } else if (holding()) {
             hold();

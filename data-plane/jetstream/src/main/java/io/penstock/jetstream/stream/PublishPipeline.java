@@ -46,6 +46,8 @@ final class PublishPipeline {
     /** What the group before may have heard as well; null when there is no such group. */
     private ForwardedPublishes arrival;
 
+    private boolean tookDirectPublish;
+
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
 
@@ -139,6 +141,7 @@ final class PublishPipeline {
         if (!ownership.heardElsewhere()) {
             command.cameEarly();
         }
+        tookDirectPublish = true;
         return arrival == null ? Progress.PASS : arrival.admit(command);
     }
 
@@ -279,8 +282,8 @@ final class PublishPipeline {
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
-            arrival =
-                    new ForwardedPublishes(loop, writer.account().loopContext().regional(), this::endArrival);
+            arrival = new ForwardedPublishes(
+                    loop, writer.account().loopContext().regional(), tookDirectPublish, this::endArrival);
         }
         if (imported) {
             arrival.hold();
@@ -304,7 +307,7 @@ final class PublishPipeline {
     /** The leader of the group before heard publishes. */
     void passedOn(ByteReader messages, boolean caughtUp) {
         arrived(false);
-        arrival.passedOn(messages, caughtUp, this::command, this::takePassedOn);
+        arrival.passedOn(messages, caughtUp, this::command, this::takePassedOn, writer.replies()::notTaken);
     }
 
     private void takePassedOn(PublishCommand command) {
@@ -397,8 +400,9 @@ final class PublishPipeline {
 
     /** See {@link StreamLeader#settle}. */
     void settle(Runnable action) {
-        if (arrival != null) {
-            arrival.release();
+        if (awaitsForwarded()) {
+            arrival.afterHold(() -> settle(action));
+            return;
         }
         if (gate == null) {
             afterChecked(action);
