@@ -84,6 +84,12 @@ final class TestingSites implements AutoCloseable {
 
     /** Returns when what {@code to} has subscribed to so far is known at {@code from}, and what that has sent has arrived. */
     static void settle(Connection from, Connection to) throws Exception {
+        // A new link announces the existing subscriptions in any order, so only the second probe follows them all.
+        probe(from, to);
+        probe(from, to);
+    }
+
+    private static void probe(Connection from, Connection to) {
         String subject = "probe." + NAMES.incrementAndGet();
         Subscription probe = to.subscribe(subject);
         await("a way for " + subject, () -> {
