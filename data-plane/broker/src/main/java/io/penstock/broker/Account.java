@@ -120,6 +120,9 @@ public interface Account {
     /** Publishes of this node's NATS clients that reached no subscriber and no stream. */
     long unroutedMessages();
 
+    /** Requests that this node sent to a stream's leader again, or after a wait. */
+    long resentRequests();
+
     /** Deliveries to this node's clients that were not held, for lack of memory. */
     long unheldMessages();
 

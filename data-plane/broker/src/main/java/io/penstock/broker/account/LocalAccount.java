@@ -447,6 +447,11 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
+    public long resentRequests() {
+        return countOfLanes(lane -> lane.resent);
+    }
+
+    @Override
     public long unheldMessages() {
         return countOfLanes(lane -> lane.unheld);
     }

@@ -28,8 +28,10 @@ public interface StreamLeaders {
         /** The last known leader. Null if the stream is gone, or its group has had no quorum for {@link #MAX_WAIT_NANOS}. */
         Leader leader();
 
-        /** Whether the stream takes publishes in this queue group. */
-        boolean hasQueue(byte[] name);
+        /** The queue group in which the stream takes publishes on a node with gateways. */
+        byte[] queue();
+
+        boolean usesQueue();
 
         /** Whether a node belongs to the stream's cluster, and so understands numbered requests. */
         boolean isMember(String node);

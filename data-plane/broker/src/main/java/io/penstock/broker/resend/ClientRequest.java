@@ -31,7 +31,7 @@ final class ClientRequest extends OpenRequest {
     private static final byte[] MULTI_GET = "\"multi_last\"".getBytes(US_ASCII);
 
     private final StreamSender sender;
-    private final Origin.Client origin;
+    private final Origin origin;
     private final RoutingAccount account;
     private final Authority authority;
     private final boolean untrustedReply;
@@ -46,7 +46,7 @@ final class ClientRequest extends OpenRequest {
     ClientRequest(StreamSender sender, Envelope message, RequestId.Kind kind, Policy policy) {
         super(kind, policy, bytesOf(message));
         this.sender = sender;
-        this.origin = (Origin.Client) message.source();
+        this.origin = message.source();
         this.account = message.account();
         this.authority = message.authority();
         this.untrustedReply = message.hasUntrustedReply();
@@ -105,7 +105,7 @@ final class ClientRequest extends OpenRequest {
     @Override
     protected void send(RequestId id) {
         withEnvelope(message -> {
-            origin.client().requestResent(message, true);
+            tellClient(message, true);
             sender.resend(message, id);
         });
     }
@@ -114,10 +114,16 @@ final class ClientRequest extends OpenRequest {
     protected void route() {
         withEnvelope(message -> {
             if (!sender.routeByInterest(message) && !reachedOthers) {
-                origin.client().requestResent(message, false);
+                tellClient(message, false);
                 refuse();
             }
         });
+    }
+
+    private void tellClient(Envelope message, boolean reached) {
+        if (origin instanceof Origin.Client client) {
+            client.client().requestResent(message, reached);
+        }
     }
 
     private void withEnvelope(Consumer<Envelope> use) {

@@ -111,6 +111,7 @@ final class StreamSender {
     }
 
     void resend(Envelope message, RequestId id) {
+        account.graph().lane(router.lane()).resent++;
         Target taker = router.leaders().streamOf(message);
         if (taker == null || !taker.key().equals(stream.key())) {
             localAnswers.accept(AnswerBatch.of(id, AnswerBatch.Outcome.NO_SUBSCRIBER));
@@ -122,6 +123,8 @@ final class StreamSender {
     }
 
     boolean routeByInterest(Envelope message) {
+        // A message from another server reaches only the queue groups that it names.
+        message.queues().add(stream.queue(), 0, stream.queue().length);
         return router.leaders().toJetStream(message, stream, JETSTREAM);
     }
 

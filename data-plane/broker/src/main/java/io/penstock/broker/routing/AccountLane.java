@@ -35,6 +35,9 @@ public final class AccountLane {
     /** Publishes that reached no subscriber and no stream. */
     public long unrouted;
 
+    /** Requests sent to a stream's leader again, or after a wait. */
+    public long resent;
+
     /** Deliveries that were not held, for lack of memory. */
     public long unheld;
 

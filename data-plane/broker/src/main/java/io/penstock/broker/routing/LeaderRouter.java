@@ -49,7 +49,7 @@ public final class LeaderRouter {
     }
 
     boolean takes(Envelope message, DeliveryPlan plan) {
-        if (resender() == null || !(message.source() instanceof Origin.Client)) {
+        if (resender() == null || !entersHere(message)) {
             return false;
         }
         Target stream = streamOf(message, plan);
@@ -57,7 +57,20 @@ public final class LeaderRouter {
                 && message.authority().isStored()
                 && message.shownSlice().isEmpty()
                 && message.trace() == null
+                && (!message.namesQueues()
+                        || !stream.usesQueue()
+                        || message.queues().contains(stream.queue()))
                 && resender().take(router, message, stream);
+    }
+
+    /** Whether it is a client's request, or a publish that an edge site or another region sent to this node alone. */
+    private static boolean entersHere(Envelope message) {
+        return switch (message.source()) {
+            case Origin.Client _ -> true;
+            case Origin.Leaf _, Origin.Remote _ ->
+                !message.cameOverRoute() && message.crossesRoutes() && isPublish(message);
+            case Origin.Internal _ -> false;
+        };
     }
 
     /** The stream whose leader takes the message, or null. */
@@ -220,7 +233,7 @@ public final class LeaderRouter {
 
     private static boolean isJetStream(Envelope message, Target stream, byte[] queue) {
         return isPublish(message)
-                ? stream.hasQueue(queue)
+                ? Arrays.equals(stream.queue(), queue)
                 : startsWith(queue, SERVER_QUEUES) && !startsWith(queue, PUBLISH_QUEUES);
     }
 

@@ -21,7 +21,6 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -194,8 +193,13 @@ public final class ClusterLeaders implements StreamLeaders {
         }
 
         @Override
-        public boolean hasQueue(byte[] queueName) {
-            return Arrays.equals(queue, queueName);
+        public byte[] queue() {
+            return queue;
+        }
+
+        @Override
+        public boolean usesQueue() {
+            return hosts.control().context().regional();
         }
 
         @Override

@@ -157,6 +157,11 @@ final class Metrics {
                 account.unroutedMessages(),
                 labels);
         counter(
+                "penstock_account_resent_requests",
+                "Requests sent to a leader again, or after a wait.",
+                account.resentRequests(),
+                labels);
+        counter(
                 "penstock_account_unheld_messages",
                 "Deliveries not held for lack of memory.",
                 account.unheldMessages(),
