@@ -7,30 +7,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.failover.FailoverMirror;
 import io.penstock.jetstream.failover.StandbyStatus;
 import io.penstock.jetstream.failover.TestingOffers;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.TestingPicture;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ProducerHeaders;
 import io.penstock.schema.Binding;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * An origin gets every kind of operation while nodes die, leaders change, both streams move and the link loses messages.
- * The link then fails at a random moment, and the promoted standby must be what the origin was at its last cut.
+ * The link then fails at a random moment, and the promoted standby must be what the origin was at its last cut. Its dead
+ * letters must be in their own standby, and a standby with extra history must have no deleted message.
  */
 @Tag("generated")
 class StandbyModelTest {
     private static final int STEPS = 120;
-    private static final List<String> STREAMS = List.of("S", "M", "DEAD", "UP");
+    private static final List<String> STREAMS = List.of("S", "M", "DEAD", "UP", "DEAD_M", "HISTORY");
     private static final List<String> KINDS = List.of(
             "'allow_msg_schedules':true,'max_msgs':40",
             "'sources':[{'name':'UP'}],'max_age':20000000000",
@@ -68,7 +73,10 @@ class StandbyModelTest {
         private final Random random;
         private final String kind;
         private final Map<Long, Map<String, String>> cuts = new HashMap<>();
+        private final List<Long> deleted = new ArrayList<>();
+        private String identity;
         private int lossPercent;
+        private boolean deadLettersUncopied;
 
         /** How many more replies the link carries. */
         private int repliesLeft = Integer.MAX_VALUE;
@@ -85,9 +93,11 @@ class StandbyModelTest {
 
         private boolean carries(String node, String subject, byte[] payload) {
             if (!subject.contains(".letters.")) {
-                return true;
+                return !(deadLettersUncopied
+                        && subject.endsWith(".LETTERS.DEAD")
+                        && LetterRequest.isForFailover(payload));
             }
-            long id = TestingOffers.idIn(payload);
+            long id = TestingOffers.idIn(payload, identity);
             StreamLeader origin = id == 0 ? null : nodes.nodes.get(node).stream("S");
             if (origin != null) {
                 cuts.put(id, picture(origin.machine()));
@@ -106,12 +116,20 @@ class StandbyModelTest {
             }
             // The standby must catch up from wherever the faults have left it.
             calm();
-            repliesLeft = random.nextInt(60);
+            assertThat(deleted)
+                    .noneMatch(sequence ->
+                            nodes.stream("HISTORY").machine().store().storedSize(sequence) > 0);
+            deadLettersUncopied = random.nextInt(3) == 0;
+            repliesLeft = random.nextInt(deadLettersUncopied ? 400 : 150);
             while (repliesLeft > 0) {
                 step();
             }
             calm();
-            StandbyStatus status = status();
+            DeadLetterState letters = nodes.stream("M").machine().consumer("c0").deadLetters();
+            assertThat(letters == null ? 0 : letters.stored())
+                    .as("dead letters that have left the standby")
+                    .isLessThanOrEqualTo(status("DEAD_M").lastSequence());
+            StandbyStatus status = status("M");
             Map<String, String> expected = cuts.get(
                     nodes.stream("M").machine().features().standby().cut().id());
             assertThat(expected).as("the last cut is one that the origin took").isNotNull();
@@ -131,6 +149,7 @@ class StandbyModelTest {
                     json(
                             "'subjects':['s.>'],'allow_msg_ttl':true,'allow_rollup_hdrs':true,'allow_atomic':true,'duplicate_window':15000000000,"
                                     + kind));
+            identity = nodes.stream("S").identity();
             // None of these limits may have an effect.
             String archive = faults.archives() ? ",'penstock.archive_after':'1s'" : "";
             nodes.create(
@@ -138,6 +157,8 @@ class StandbyModelTest {
                     json(
                             "'mirror':{'name':'S'},'max_msgs':1,'max_msgs_per_subject':1,'max_age':1000000000,'metadata':{'penstock.failover':'true'"
                                     + archive + "}"));
+            nodes.create("DEAD_M", json(TestingFailover.mirrorOf("DEAD")));
+            nodes.create("HISTORY", json(TestingFailover.mirrorOf("S")));
             consumer(0);
             consumer(1);
         }
@@ -224,7 +245,7 @@ class StandbyModelTest {
                 case 2 -> api("CONSUMER.DELETE.S.c" + random.nextInt(1, 3), "");
                 case 3 -> api("CONSUMER.RESET.S.c" + random.nextInt(3), "");
                 case 4, 5 -> api("CONSUMER.REDRIVE.S.c0", "{'all':true}");
-                case 6 -> api("STREAM.MSG.DELETE.S", "{'seq':" + sequence + ",'no_erase':true}");
+                case 6 -> delete();
                 case 7 ->
                     api(
                             "STREAM.PURGE.S",
@@ -245,6 +266,16 @@ class StandbyModelTest {
                             origin.group(),
                             origin.target());
                 }
+            }
+        }
+
+        private void delete() {
+            StreamLeader origin = nodes.stream("S");
+            long sequence =
+                    origin == null ? 1 : origin.machine().store().state().lastSequence() - random.nextInt(5);
+            Message answer = api("STREAM.MSG.DELETE.S", "{'seq':" + sequence + ",'no_erase':true}");
+            if (answer != null && answer.payload().contains(json("'success':true"))) {
+                deleted.add(sequence);
             }
         }
 
@@ -270,14 +301,18 @@ class StandbyModelTest {
             faults.end(STREAMS);
             if (repliesLeft > 0) {
                 long since = nodes.cluster.now();
-                nodes.cluster.pollUntil(() -> nodes.stream("M") != null && status().cutAt() > since, 120 * SECOND);
+                nodes.cluster.pollUntil(
+                        () -> Stream.of("M", "HISTORY")
+                                .allMatch(name -> nodes.stream(name) != null
+                                        && status(name).cutAt() > since),
+                        120 * SECOND);
                 nodes.settle();
             }
             faults.equal("after the faults");
         }
 
-        private StandbyStatus status() {
-            return nodes.stream("M").feature(FailoverMirror.class).status();
+        private StandbyStatus status(String standby) {
+            return nodes.stream(standby).feature(FailoverMirror.class).status();
         }
 
         /** Returns the stream just after the promoting record. The simulation has one region, so no name is taken over. */

@@ -1,7 +1,6 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.TestingRegions.SECOND;
-import static io.penstock.jetstream.TestingRegions.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.JetStreamLimits;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What an exact copy must not copy. */
 class StandbySafetyTest extends TestingFailover {
     private static final String QUEUE = ",'retention':'workqueue'";
-    private static final String DEAD_LETTERS = "'metadata':{'penstock.dead_letter_subject':'dead'}";
 
     private void assertStopped(String why, String... kept) {
         regions.run(10 * SECOND);
@@ -84,7 +82,8 @@ class StandbySafetyTest extends TestingFailover {
         StreamLeader standby = StreamLeader.of(machine(eastRegion, "M"));
         standby.group()
                 .loop()
-                .execute(() -> standby.write(CutRecord.messages(standby.id(), 1, page.toBytes()), 0, Waiter.NOBODY));
+                .execute(() ->
+                        standby.write(CutRecord.messages(standby.id(), true, 1, page.toBytes()), 0, Waiter.NOBODY));
         westRegion.restart();
         regions.run(20 * SECOND);
         publish(west, 2, 1 + publishedSince);
@@ -146,113 +145,6 @@ class StandbySafetyTest extends TestingFailover {
         regions.run(6 * SECOND);
         assertThat(north.info("SECOND").at("/failover/error").asText()).contains("never had");
         assertThat(payloads(regions.get(1), "SECOND")).containsExactly("1");
-    }
-
-    private void terminate(TestingRegions.Client client) {
-        client.request(pull(client, "S.c", 1).getFirst().reply(), "+TERM");
-    }
-
-    /** Lets the request that waits at the origin end first. */
-    private void deafen(String origin) {
-        regions.gateways.deaf.add(origin);
-        regions.run(32 * SECOND);
-    }
-
-    @Test
-    void aRewoundConsumersDeadLetterIsNotTakenForAnEarlierOne() {
-        mirrored("S", QUEUE);
-        north.stream("DEAD", "'subjects':['dead']");
-        west.consumer("S", "c", DEAD_LETTERS);
-        publish(west, 1, 3);
-        terminate(west);
-        settle();
-        deafen("S");
-        terminate(west);
-        settle();
-        failOver();
-        assertThat(work(east, "S.c", 1)).containsExactly("2");
-        terminate(east);
-        settle();
-        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1", "2", "3");
-    }
-
-    private void queueWithDeadLetters() {
-        mirrored("S", QUEUE);
-        west.stream("NEXT", "'subjects':['dead']");
-        east.stream("NEXT_M", mirrorOf("NEXT"));
-        west.consumer("S", "c", DEAD_LETTERS);
-        publish(west, 1, 1);
-        settle();
-    }
-
-    @Test
-    void aDeadLetterStaysUntilTheReceiversStandbyHasIt() {
-        queueWithDeadLetters();
-        deafen("NEXT");
-        terminate(west);
-        assertHandedOverLater();
-    }
-
-    @Test
-    void aSourcedJobStaysUntilTheReceiversStandbyHasIt() {
-        mirrored("S", QUEUE);
-        west.stream("NEXT", "'subjects':['next']");
-        east.stream("NEXT_M", mirrorOf("NEXT"));
-        publish(west, 1, 1);
-        settle();
-        deafen("NEXT");
-        west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['next'],'sources':[{'name':'S'}]"));
-        assertHandedOverLater();
-    }
-
-    private void assertHandedOverLater() {
-        regions.run(4 * SECOND);
-        assertThat(List.of("S", "NEXT", "M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L, 1L, 0L);
-        regions.gateways.deaf.clear();
-        regions.run(8 * SECOND);
-        assertThat(List.of("M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L);
-    }
-
-    @Test
-    void aReceiversStandbyThatStaysBehindDoesNotStopTheSenders() {
-        queueWithDeadLetters();
-        deafen("NEXT");
-        terminate(west);
-        publish(west, 2, 2);
-        regions.run(20 * SECOND);
-        assertThat(payloads(eastRegion, "M")).containsExactly("2");
-        assertThat(east.info("NEXT_M").at("/failover/error").asText()).isNotEmpty();
-        assertThat(payloads(westRegion, "NEXT")).containsExactly("1");
-    }
-
-    @Test
-    void oneStandbyThatStaysBehindDoesNotEndTheWaitForOthers() {
-        queueWithDeadLetters();
-        north.stream("AWAY", mirrorOf("NEXT"));
-        regions.cut(regions.get(1));
-        terminate(west);
-        publish(west, 2, 2);
-        regions.run(15 * SECOND);
-        assertThat(payloads(eastRegion, "M")).containsExactly("2");
-        deafen("NEXT");
-        terminate(west);
-        regions.run(4 * SECOND);
-        assertThat(payloads(westRegion, "S")).isEmpty();
-        assertThat(payloads(eastRegion, "M")).containsExactly("2");
-    }
-
-    @Test
-    void aRedrivenJobIsInAStandbyBeforeItsDeadLetterIsDeleted() {
-        queueWithDeadLetters();
-        terminate(west);
-        settle();
-        west.send("$JS.API.CONSUMER.REDRIVE.S.c", "{'all':true}");
-        for (int i = 0; i < 1_000 && !payloads(westRegion, "NEXT").isEmpty(); i++) {
-            regions.run(SECOND / 1_000);
-        }
-        assertThat(payloads(westRegion, "NEXT")).isEmpty();
-        failOver();
-        assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
     @Test

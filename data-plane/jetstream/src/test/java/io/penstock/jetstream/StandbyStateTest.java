@@ -6,9 +6,12 @@ import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.state.cut.Deletions;
+import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,15 +117,47 @@ class StandbyStateTest extends TestingFailover {
     void anAtomicBatchOnASlowLinkIsPromotedWholeOrNotAtAll(int seconds, int promoted) {
         mirrored("S", ",'allow_atomic':true");
         regions.gateways.nanosPerByte = SECOND / 400_000;
-        String payload = "x".repeat(20_000);
-        for (int i = 1; i < 200; i++) {
-            west.send("s.a", payload, "Nats-Batch-Id", "b", "Nats-Batch-Sequence", Integer.toString(i));
-        }
-        west.json("s.a", payload, "Nats-Batch-Id", "b", "Nats-Batch-Sequence", "200", "Nats-Batch-Commit", "1");
+        publishBatch("b", 200);
         regions.run(seconds * SECOND);
         assertThat(east.messages("M")).isPositive();
         failOver();
         assertThat(east.messages("M")).isEqualTo(promoted);
+    }
+
+    private void publishBatch(String id, int size) {
+        String payload = "x".repeat(20_000);
+        for (int i = 1; i < size; i++) {
+            west.send("s.a", payload, "Nats-Batch-Id", id, "Nats-Batch-Sequence", Integer.toString(i));
+        }
+        west.json(
+                "s.a",
+                payload,
+                "Nats-Batch-Id",
+                id,
+                "Nats-Batch-Sequence",
+                Integer.toString(size),
+                "Nats-Batch-Commit",
+                "1");
+    }
+
+    @Test
+    void aPromotionBeforeTheFirstCutKeepsOnlyWholeBatches() {
+        west.stream("S", "'subjects':['s.>'],'allow_atomic':true");
+        publishBatch("a", 5);
+        publishBatch("b", 200);
+        regions.gateways.nanosPerByte = SECOND / 400_000;
+        east.stream("M", mirrorOf("S"));
+        settle();
+        regions.cut(westRegion);
+        eastRegion.restart();
+        settle();
+        assertThat(east.messages("M")).isBetween(6L, 204L);
+        failOver();
+        assertThat(east.messages("M")).isEqualTo(5);
+        assertThat(east.info("M")
+                        .at("/config/metadata/penstock.skipped_sequences")
+                        .asText())
+                .startsWith("6-");
     }
 
     @Test
@@ -179,6 +214,90 @@ class StandbyStateTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("8");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "MSG.DELETE|{'seq':3}|1 2 4 5",
+                "MSG.DELETE|{'seq':4,'no_erase':true}|1 2 3 5",
+                "PURGE|{'filter':'s.a','keep':1}|1 2 5",
+                "PURGE|{'seq':4}|1 2 4 5",
+                "PURGE|{}|1 2"
+            })
+    void aDeletionReachesAStandbyWithHistoryAfterTheOriginsRestart(String request, String body, String kept) {
+        mirrored("S", ",'max_msgs':3");
+        for (int i = 1; i <= 5; i++) {
+            publish(west, i, i);
+            settle();
+        }
+        regions.cut(eastRegion);
+        west.ok("STREAM." + request + ".S", body);
+        restartOriginAndHeal();
+        assertThat(payloads(eastRegion, "M")).containsExactly(kept.split(" "));
+        assertThat(east.info("M").get("failover").has("error")).isFalse();
+    }
+
+    @Test
+    void manyErasuresReachAStandbyWithHistoryAfterTheOriginsRestart() {
+        mirrored("S", ",'max_msgs':5000");
+        int count = RemovalLogs.MAX_ERASURES + 10;
+        publish(west, 1, count);
+        settle();
+        regions.cut(eastRegion);
+        IntStream.rangeClosed(1, count).forEach(i -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + i + "}"));
+        restartOriginAndHeal();
+        assertThat(east.messages("M")).isZero();
+    }
+
+    private void restartOriginAndHeal() {
+        settle();
+        westRegion.restart();
+        regions.heal();
+        regions.run(10 * SECOND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbySaysWhenItHasMissedMoreDeletionsThanTheOriginRemembers(boolean away) {
+        mirrored("S", ",'max_msgs':200");
+        String prefix = "s." + "x".repeat(Deletions.MAX_BYTES / 150);
+        publish(west, 1, 1);
+        settle();
+        IntStream.range(0, 200).forEach(i -> west.json(prefix + i, "x"));
+        settle();
+        if (away) {
+            regions.cut(eastRegion);
+        }
+        IntStream.range(0, 200).forEach(i -> west.ok("STREAM.PURGE.S", "{'filter':'" + prefix + i + "'}"));
+        restartOriginAndHeal();
+        assertThat(east.messages("M") > 1).isEqualTo(away);
+        assertThat(east.info("M").at("/failover/error").asText().contains("missed more deletions"))
+                .isEqualTo(away);
+        east.ok("STREAM.PURGE.M", "");
+        settle();
+        assertThat(east.info("M").get("failover").has("error")).isFalse();
+    }
+
+    @Test
+    void aNewStandbyReplacesOneWithAGap() {
+        regions.gateways.olderOrigins = true;
+        west.stream("S", "'subjects':['s.>']");
+        west.consumer("S", "c", "");
+        east.stream("OLD", mirrorOf("S") + ",'max_msgs':2");
+        publish(west, 1, 3);
+        settle();
+        regions.gateways.olderOrigins = false;
+        settle();
+        assertThat(east.info("OLD").at("/failover/error").asText())
+                .contains("lacks 1 ", "create a new failover mirror");
+        east.stream("M", mirrorOf("S"));
+        settle();
+        east.ok("STREAM.DELETE.OLD", "");
+        promote();
+        assertThat(work(east, "S.c", 9)).containsExactly("1", "2", "3");
+    }
+
     @Test
     void theFirstCutKeepsWhatAnOlderOriginHadPurgedOrDeleted() {
         regions.gateways.olderOrigins = true;
@@ -205,7 +324,8 @@ class StandbyStateTest extends TestingFailover {
         }
         west.consumer("S", "c", "");
         settle();
-        west.ok("STREAM.PURGE.S", "{'seq':5001}");
+        west.ok("STREAM.UPDATE.S", config("S", "'subjects':['s.>'],'max_msgs':5000"));
+        settle();
         west.ok("STREAM.PURGE.S", "{'filter':'s.0'}");
         settle();
         assertThat(east.messages("M")).isEqualTo(7_500);

@@ -36,6 +36,12 @@ abstract class TestingFailover {
         regions.run(3 * SECOND);
     }
 
+    /** Lets the request that waits at the origin end first. */
+    void deafen(String origin) {
+        regions.gateways.deaf.add(origin);
+        regions.run(32 * SECOND);
+    }
+
     void failOver() {
         regions.cut(westRegion);
         east.ok("STREAM.PROMOTE.M", "");

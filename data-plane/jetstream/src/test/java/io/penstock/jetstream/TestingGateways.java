@@ -42,6 +42,9 @@ final class TestingGateways {
     /** The streams that hear nothing from their standbys. */
     final Set<String> deaf = new HashSet<>();
 
+    /** Whether streams store dead letters without their senders hearing of it. */
+    boolean unconfirmedLetters;
+
     /** Delays each message by its size. */
     long nanosPerByte;
 
@@ -140,8 +143,15 @@ final class TestingGateways {
             }
             Set<String> queues = new HashSet<>();
             List<Sub> receivers = matching(route);
+            String replyTo = unconfirmedLetters && asked != null && payload[0] == 'S' ? reply + ".lost" : reply;
             TestingMessage message = new TestingMessage(
-                    subject, reply, headers.clone(), payload.clone(), () -> ReadPause.NONE, account, PublishRights.ALL);
+                    subject,
+                    replyTo,
+                    headers.clone(),
+                    payload.clone(),
+                    () -> ReadPause.NONE,
+                    account,
+                    PublishRights.ALL);
             for (Sub sub : receivers) {
                 if (!sub.queue.isEmpty() && !queues.add(sub.queue)) {
                     continue;

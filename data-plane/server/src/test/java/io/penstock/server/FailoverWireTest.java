@@ -63,6 +63,7 @@ class FailoverWireTest {
             theOriginIsRestoredAsSuperseded();
             aRestoredCopyTakesNoName();
             aFailbackIsRestoredAtEachStage();
+            aNewMirrorReplacesARestoredOne();
         }
     }
 
@@ -202,6 +203,24 @@ class FailoverWireTest {
         west.require("STREAM.PROMOTE.S", "");
         restoreAll(backUp(west, "S"), backUp(east, "M"));
         east.await("STREAM.INFO.M", "/superseded_by/stream", "S");
+    }
+
+    private void aNewMirrorReplacesARestoredOne() throws Exception {
+        west.stream("P", "'subjects':['p']");
+        west.publish("p", 1, 2);
+        east.stream("OLD", mirrorOf("P"));
+        east.awaitMessages("OLD", 2);
+        restoreAll(backUp(west, "P"), backUp(east, "OLD"));
+        await(
+                "the advice",
+                () -> east.attempt("STREAM.INFO.OLD")
+                        .at("/failover/error")
+                        .asText()
+                        .contains("create a new failover mirror"));
+        east.stream("NEW", mirrorOf("P"));
+        east.awaitMessages("NEW", 2);
+        east.require("STREAM.DELETE.OLD", "");
+        east.require("STREAM.PROMOTE.NEW", "{'planned':true}");
     }
 
     private void publishAndWork(TestingClient worker) throws Exception {

@@ -75,7 +75,9 @@ public enum ClusterFeature {
     /** A client's node numbers its requests, and resends them to a stream's next leader. */
     RESENDS(12),
     /** Nodes report their health to each other. */
-    HEALTH_REPORTS(12);
+    HEALTH_REPORTS(12),
+    /** Origins record their deletions, and standbys record which staged messages a promotion keeps. */
+    CUTS_V2(13);
 
     private final int version;
 

@@ -1,11 +1,15 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.Cut;
+import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.RemovalLog;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ApiError;
@@ -37,6 +41,9 @@ final class CutFeed {
     private final long session;
     private final RemovalLog removals;
 
+    /** Up to this sequence, the scan may take a forgotten deletion for the work of a limit; else 0. */
+    private final long missedUpTo;
+
     /** The cut that the standby has. Each of these three may be null. */
     private Cut base;
 
@@ -58,6 +65,10 @@ final class CutFeed {
         this.loop = stream.group().loop();
         this.session = first.session();
         this.removals = Cut.removalsOf(machine).open(first.last());
+        Deletions deletions = machine.features().deletions();
+        // Without a cut of this origin, the standby's count may be that of another stream.
+        deletions.replay(first.cut() == 0 ? 0 : first.deletions(), removals);
+        this.missedUpTo = first.deletions() < deletions.forgotten() ? first.last() : 0;
         this.knownLast = first.last();
         this.scanning = true;
         stream.account().inSlices(this::scan);
@@ -95,6 +106,9 @@ final class CutFeed {
             removals.confirm(offered.removalBytes);
         }
         withdraw();
+        if (mustRecordDeletions()) {
+            stream.write(CutRecord.recordDeletions(stream.id()), 0, Waiter.NOBODY);
+        }
         askedAt = loop.steady();
         hold(request, reply);
         if (request.urgent()
@@ -102,6 +116,10 @@ final class CutFeed {
                 || machine.store().state().lastSequence() != base.head().last()) {
             wake();
         }
+    }
+
+    private boolean mustRecordDeletions() {
+        return !machine.features().deletions().exists() && stream.group().supports(ClusterFeature.CUTS_V2);
     }
 
     private void hold(CutRequest request, Consumer<LetterReply> reply) {
@@ -124,7 +142,7 @@ final class CutFeed {
         woken = true;
         Waiting asked = waiting;
         Runnable later = () -> loop.execute(() -> answerIfReady(asked));
-        if (asked.request.urgent()) {
+        if (asked.request.urgent() || mustRecordDeletions()) {
             stream.ledConsumers().logProgress();
             stream.afterPending(() -> stream.group().afterPending(machine.account(), later));
         } else {
@@ -175,7 +193,13 @@ final class CutFeed {
                 stream,
                 request.last(),
                 stateBytes,
-                cut.since(base, machine, removed, request.lastId(), request.allConsumers()));
+                cut.since(
+                        base,
+                        machine,
+                        removed,
+                        base == null ? missedUpTo : 0,
+                        request.lastId(),
+                        request.allConsumers()));
         offered = new Offered(cut, removed.length, reader);
         return new CutAnswer.Offer(
                 heldNanos,

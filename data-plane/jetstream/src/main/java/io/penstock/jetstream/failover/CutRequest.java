@@ -11,16 +11,32 @@ import io.penstock.protocol.binary.ByteWriter;
  * @param last the standby's last sequence, with the staged messages
  * @param lastId the sequence up to which it has the message ids
  * @param urgent whether the cut must follow all that the origin has begun to write, and must not wait for a change
+ * @param deletions how many deletions the origin had recorded at the standby's last cut
  */
 record CutRequest(
-        String standby, long session, long cut, long last, long lastId, boolean allConsumers, boolean urgent) {
+        String standby,
+        long session,
+        long cut,
+        long last,
+        long lastId,
+        boolean allConsumers,
+        boolean urgent,
+        long deletions) {
 
     ByteWriter write(ByteWriter out) {
         out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);
-        return out.bool(allConsumers).bool(urgent);
+        return out.bool(allConsumers).bool(urgent).varint(deletions);
     }
 
     static CutRequest read(ByteReader in) {
-        return new CutRequest(in.text(), in.int64(), in.int64(), in.varint(), in.varint(), in.bool(), in.bool());
+        return new CutRequest(
+                in.text(),
+                in.int64(),
+                in.int64(),
+                in.varint(),
+                in.varint(),
+                in.bool(),
+                in.bool(),
+                in.hasMore() ? in.varint() : 0);
     }
 }

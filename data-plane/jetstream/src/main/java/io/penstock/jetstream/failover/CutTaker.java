@@ -1,6 +1,7 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.group.Waiter;
@@ -72,12 +73,12 @@ final class CutTaker {
 
     private long retryMissingAt = Long.MIN_VALUE;
 
-    CutTaker(StreamLeader stream) {
+    CutTaker(StreamLeader stream, HandOvers handOvers) {
         this.stream = stream;
         this.machine = stream.machine();
         this.state = machine.features().standby();
         this.loop = stream.group().loop();
-        this.handOvers = new HandOvers(stream);
+        this.handOvers = handOvers;
     }
 
     void take(Round round, Urgency urgency) {
@@ -92,6 +93,8 @@ final class CutTaker {
                 // It makes room, so it must pass while the disk is full.
                 stream.group().propose(machine.account(), trim, next);
             }
+        } else if (handOvers.obstacle() != null && !urgency.onlyStages()) {
+            round.fail(handOvers.obstacle());
         } else {
             ask(round, urgency);
         }
@@ -110,7 +113,8 @@ final class CutTaker {
                 machine.store().state().lastSequence(),
                 Cut.lastIdOf(machine),
                 allConsumers,
-                urgency != Urgency.NONE);
+                urgency != Urgency.NONE,
+                state.deletionsSeen());
         Asked asked = new Asked(round, urgency, request, loop.now());
         round.ask(FailoverService.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
     }
@@ -170,6 +174,7 @@ final class CutTaker {
             next.run();
         } else {
             // The record may change what the standby must ask for.
+            session = state.config() == null || origin.identity().equals(state.origin()) ? session : 0;
             stream.write(
                     CutRecord.follow(stream.id(), origin.identity(), origin.term()),
                     0,
@@ -189,11 +194,7 @@ final class CutTaker {
         }
         Runnable commit =
                 () -> takePlaces(round, changed, refused -> commit(round, request, refused, StatePart.split(cut)));
-        if (urgency == Urgency.PROMOTION) {
-            commit.run();
-        } else {
-            handOvers.await(round, changed, consumers.obsolete(machine.consumerTable()), commit);
-        }
+        handOvers.await(round, urgency, changed, consumers.obsolete(machine.consumerTable()), commit);
     }
 
     /** Takes room for the new consumers. One that the account has no room for must not hold up the messages. */
@@ -223,7 +224,8 @@ final class CutTaker {
             stream.write(CutRecord.part(stream.id(), part), 0, round.required(next));
             return;
         }
-        byte[] record = CutRecord.commit(stream.id(), request.cut(), fetch.last(), offeredAt, refused, part);
+        boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
+        byte[] record = CutRecord.commit(stream.id(), v2, request.cut(), fetch.last(), offeredAt, refused, part);
         stream.write(record, 0, round.required(() -> {
             if (!tookCut && state.config().retention() != RetentionPolicy.LIMITS) {
                 // A mirror that became a standby has left a durable consumer, which would keep finished jobs.

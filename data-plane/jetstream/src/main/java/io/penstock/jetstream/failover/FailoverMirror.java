@@ -3,9 +3,9 @@ package io.penstock.jetstream.failover;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
-import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.sourcing.MirrorFeed;
 import io.penstock.jetstream.sourcing.Progress;
 import io.penstock.jetstream.sourcing.SourceLinks;
@@ -13,11 +13,10 @@ import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.cut.CutConfig;
 import io.penstock.jetstream.state.cut.StandbyState;
-import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,12 +28,16 @@ public final class FailoverMirror implements MirrorFeed {
 
     private static final int MAX_WAITING = 1_024;
 
+    private static final String CATCHING_UP = "the mirror is still catching up";
+    private static final String REPLACE = ": create a new failover mirror, and delete this one once that has caught up";
+
     private final StreamLeader stream;
     private final StreamMachine machine;
     private final StandbyState state;
     private final GroupLoop loop;
     private final LetterCalls calls;
     private final OlderOrigin older;
+    private final HandOvers handOvers;
     private final CutTaker cuts;
 
     /** Who waits for the present round, and for the next. Each gets the error, which is empty after a success. */
@@ -51,6 +54,9 @@ public final class FailoverMirror implements MirrorFeed {
     /** Whether the mirror's own link copies the messages, because there are no cuts. */
     private boolean linked;
 
+    /** Whether the origin gives cuts that the standby must not take. */
+    private boolean refusesCuts;
+
     private Stall failure;
 
     public FailoverMirror(StreamLeader stream) {
@@ -60,7 +66,8 @@ public final class FailoverMirror implements MirrorFeed {
         this.loop = stream.group().loop();
         this.calls = new LetterCalls(stream.account());
         this.older = new OlderOrigin(stream);
-        this.cuts = new CutTaker(stream);
+        this.handOvers = new HandOvers(stream);
+        this.cuts = new CutTaker(stream, handOvers);
         // A plain mirror that becomes a standby has its link already.
         this.linked = stream.feature(SourceLinks.class) != null;
     }
@@ -80,8 +87,7 @@ public final class FailoverMirror implements MirrorFeed {
     }
 
     private boolean copies() {
-        StreamConfig config = machine.config();
-        return StreamRole.of(config).isStandby() && !config.sealed() && !MetadataFlag.SUSPENDED.isSet(config);
+        return StreamLookup.copies(machine.config());
     }
 
     private boolean isRunning() {
@@ -92,6 +98,7 @@ public final class FailoverMirror implements MirrorFeed {
     public void stop() {
         cancel();
         calls.close();
+        handOvers.stop();
         served.addAll(waiting);
         waiting.clear();
         tell("the mirror has stopped copying on this node");
@@ -140,7 +147,8 @@ public final class FailoverMirror implements MirrorFeed {
     }
 
     private void choose(Round current, Urgency asked, LetterReply reply) {
-        if (reply.isOk() && older.allowsCuts(OriginState.read(new ByteReader(reply.body())))) {
+        refusesCuts = reply.isOk() && !older.allowsCuts(OriginState.read(new ByteReader(reply.body())));
+        if (reply.isOk() && !refusesCuts) {
             takeCut(current, asked);
         } else if (reply.isOk() || FailoverService.isFromOlderRelease(reply)) {
             copyAsBefore(current);
@@ -171,6 +179,7 @@ public final class FailoverMirror implements MirrorFeed {
         long pause = outcome == null && !linked ? cuts.pauseNanos() : PERIOD_NANOS - tookNanos;
         beginAfter(waiting.isEmpty() ? pause : 0);
         tell(error());
+        handOvers.roundEnded();
     }
 
     private void tell(String error) {
@@ -182,14 +191,25 @@ public final class FailoverMirror implements MirrorFeed {
     /** Has a round begin after this call. {@code done} gets its error, which is empty after a success. */
     void copyNow(Urgency asked, Consumer<String> done) {
         if (!isRunning() || waiting.size() >= MAX_WAITING) {
-            done.accept(isRunning() ? "the mirror is still catching up" : "the mirror is sealed or suspended");
+            done.accept(isRunning() ? CATCHING_UP : "the mirror is sealed or suspended");
             return;
         }
         waiting.add(done);
-        urgency = urgency == Urgency.PROMOTION ? urgency : asked;
+        urgency = urgency.compareTo(asked) > 0 ? urgency : asked;
         if (served.isEmpty() && !cuts.isTransferring()) {
             beginAfter(0);
         }
+    }
+
+    /** Call it when the round ends. A standby that has stopped for good does not count as one any more. */
+    LetterReply answerToSender(Urgency asked, String error) {
+        if (asked.onlyStages() && handOvers.staged() != null) {
+            return LetterReply.ok(handOvers.staged().encode());
+        }
+        if (!error.isEmpty() && state.stopped().isEmpty()) {
+            return LetterReply.refused(error);
+        }
+        return linked && older.isBehind() ? LetterReply.refused(CATCHING_UP) : LetterReply.ok(Headers.NONE);
     }
 
     private Stall stall() {
@@ -228,7 +248,7 @@ public final class FailoverMirror implements MirrorFeed {
         return new StandbyStatus(
                 state.takesCuts(),
                 cuts.cutAt(),
-                hasCut ? state.cut().last() : last,
+                hasCut ? state.cut().last() : state.kept().orElse(last),
                 Math.max(last, cuts.originLast()),
                 state.gap(),
                 state.missingConsumers().size(),
@@ -254,8 +274,24 @@ public final class FailoverMirror implements MirrorFeed {
         if (copiedAt > 0) {
             info.put("copied_at", GoTime.format(copiedAt));
         }
-        if (!status.error().isEmpty()) {
-            info.put("error", status.error());
+        String error = status.error().isEmpty() ? defect() : status.error();
+        if (!error.isEmpty()) {
+            info.put("error", error);
         }
+    }
+
+    /** What further copying does not mend, with the way out; empty for nothing. */
+    private String defect() {
+        if (refusesCuts) {
+            return "the mirror is no exact copy, because it has messages from before its origin was restored or replaced"
+                    + REPLACE;
+        }
+        if (state.gap() > 0) {
+            return "the mirror lacks " + state.gap() + " of its origin's earlier messages" + REPLACE;
+        }
+        return state.mayHoldDeleted(machine.store())
+                ? "the mirror has missed more deletions than its origin remembers, so its extra history may have deleted messages"
+                        + REPLACE
+                : "";
     }
 }

@@ -9,7 +9,6 @@ import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
-import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -51,6 +50,11 @@ public final class FailoverService {
     /** Asks a mirror for a round. The answer follows its end. */
     public static LetterRequest copyNow() {
         return LetterRequest.ForFailover.copyNow();
+    }
+
+    /** As {@link #copyNow}, but a cut that would have to wait is only staged. The answer is then a {@link WaitingCut}. */
+    static LetterRequest stage(boolean keep) {
+        return request(begin(COPY_NOW, 0).bool(keep));
     }
 
     /** Asks a standby for its {@link StandbyStatus}. */
@@ -127,12 +131,8 @@ public final class FailoverService {
         if (!stream.group().supports(ClusterFeature.FAILOVER)) {
             reply.accept(LetterReply.refused(notUpgraded().error().description()));
         } else if (kind == COPY_NOW && mirror != null) {
-            mirror.copyNow(
-                    Urgency.HAND_OVER,
-                    error -> reply.accept(
-                            error.isEmpty() || mirror.status().stopped()
-                                    ? LetterReply.ok(Headers.NONE)
-                                    : LetterReply.refused(error)));
+            Urgency urgency = !in.hasMore() ? Urgency.HAND_OVER : in.bool() ? Urgency.KEEP : Urgency.STAGE;
+            mirror.copyNow(urgency, error -> reply.accept(mirror.answerToSender(urgency, error)));
         } else if (kind == STATUS && mirror != null) {
             reply.accept(LetterReply.ok(mirror.status().encode()));
         } else if (kind == FINAL_CUT && mirror != null) {

@@ -1,38 +1,36 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.jetstream.consumer.deadletter.GrowingTimeout;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.agrona.collections.Hashing;
 
 /**
  * Keeps a message that passes from one stream to another in at least one of their standbys. A cut in which the sender is
- * done with it waits until the receiver's standby has taken a later cut. Owned by the loop.
+ * done with it waits until the receiver's standby has taken a later cut, however long that takes. Owned by the loop.
  */
 final class HandOvers {
-    private static final long TIMEOUT_NANOS = 3_000_000_000L;
-
-    /** After so many failures in a row it does not wait for that standby for a while, because an ageing standby would lose more. */
-    private static final int MAX_FAILURES = 3;
-
-    private static final long EXEMPT_NANOS = 60_000_000_000L;
-
     private final StreamLeader stream;
     private final StreamMachine machine;
     private final StreamLookup streams;
+    private final GrowingTimeout timeout = new GrowingTimeout();
 
-    /** By the receiver's standby. An entry goes when that answers or does not exist any more. */
-    private final Map<String, Integer> failures = new HashMap<>();
+    /** Runs after a failed wait; else null. */
+    private HandOverSearch search;
 
-    private final Map<String, Long> exemptUntil = new HashMap<>();
+    /** The cut that the last search has freed from a cycle, or null. */
+    private WaitingCut freed;
+
+    private WaitingCut staged;
 
     HandOvers(StreamLeader stream) {
         this.stream = stream;
@@ -40,66 +38,127 @@ final class HandOvers {
         this.streams = new StreamLookup(stream.group(), stream.account());
     }
 
-    /** Runs {@code next} when the cut with these consumers may be committed, or ends the round. */
-    void await(Round round, List<ConsumerState> changed, List<ConsumerState> deleted, Runnable next) {
-        StreamConfig origin = machine.features().standby().config();
-        if (origin == null) {
-            next.run();
-            return;
+    /** Why no cut could be committed now, or null. Fetching one would only pile up staged messages. */
+    String obstacle() {
+        return search == null ? null : search.cause();
+    }
+
+    /** The cut that the round which is ending has staged for a search, or null. */
+    WaitingCut staged() {
+        return staged;
+    }
+
+    void roundEnded() {
+        staged = null;
+    }
+
+    void stop() {
+        if (search != null) {
+            search.close();
+            search = null;
         }
-        failures.keySet().removeIf(name -> !streams.exists(name));
-        exemptUntil.values().removeIf(until -> until <= stream.group().loop().steady());
-        Stream<StreamConfig> receivers = Stream.concat(
-                        changed.stream().filter(this::storedDeadLetters), deleted.stream())
+    }
+
+    /** Runs {@code next} when the staged cut with these consumers may be committed, or ends the round. */
+    void await(Round round, Urgency urgency, List<ConsumerState> changed, List<ConsumerState> deleted, Runnable next) {
+        List<ConsumerState> senders = Stream.concat(changed.stream().filter(this::hasHandedOver), deleted.stream())
+                .toList();
+        WaitingCut cut = new WaitingCut(mark(senders), receivers(round.origin(), senders));
+        if (cut.receivers().isEmpty() || cut.equals(freed)) {
+            stop();
+            timeout.reset();
+            next.run();
+        } else if (!urgency.onlyStages()) {
+            ask(round, cut, 0, next);
+        } else if (urgency == Urgency.STAGE) {
+            endStaged(round, cut);
+        } else if (stream.group().supports(ClusterFeature.CUTS_V2)) {
+            stream.write(CutRecord.keep(stream.id()), 0, round.required(() -> endStaged(round, cut)));
+        } else {
+            round.fail(FailoverService.notUpgraded().error().description());
+        }
+    }
+
+    private void endStaged(Round round, WaitingCut cut) {
+        staged = cut;
+        round.fail(WaitingCut.cause(cut.receivers().getFirst(), "its copy is older"));
+    }
+
+    private boolean hasHandedOver(ConsumerState consumer) {
+        ConsumerState copy = machine.consumer(consumer.name());
+        return progress(consumer) != (copy == null ? 0 : progress(copy));
+    }
+
+    /** Changes whenever the consumer hands a message over; 0 if it never has. */
+    private static long progress(ConsumerState consumer) {
+        long count = feedsSource(consumer) ? consumer.ackFloorStream() + consumer.ackedAt() : 0;
+        count += consumer.deadLetters() == null ? 0 : consumer.deadLetters().stored();
+        return count == 0 ? 0 : Hashing.hash(Hashing.hash(consumer.created()) + count);
+    }
+
+    private static boolean feedsSource(ConsumerState consumer) {
+        return consumer.config().ackPolicy() == AckPolicy.FLOW_CONTROL;
+    }
+
+    private long mark(List<ConsumerState> senders) {
+        return machine.features().standby().cut().id()
+                + senders.stream().mapToLong(HandOvers::progress).sum();
+    }
+
+    private List<String> receivers(String origin, List<ConsumerState> senders) {
+        // The copy has the subject from before a change.
+        Stream<StreamConfig> receivers = senders.stream()
+                .flatMap(consumer -> Stream.of(consumer, machine.consumer(consumer.name())))
+                .filter(Objects::nonNull)
                 .map(consumer -> consumer.features().deadLetterSubject())
                 .filter(subject -> !subject.isEmpty())
                 .distinct()
                 .map(streams::taking)
                 .filter(Objects::nonNull);
-        if (changed.stream().anyMatch(consumer -> consumer.config().ackPolicy() == AckPolicy.FLOW_CONTROL)) {
-            List<String> names = Failover.names(origin);
-            receivers = Stream.concat(
-                    receivers,
-                    streams.all()
-                            .filter(other ->
-                                    other.sources().stream().anyMatch(source -> names.contains(source.name()))));
+        if (senders.stream().anyMatch(HandOvers::feedsSource)) {
+            receivers = Stream.concat(receivers, streams.all().filter(other -> takesFrom(other, origin)));
         }
-        ask(
-                round,
-                receivers
-                        .flatMap(streams::standbysOf)
-                        .filter(name -> !name.equals(stream.name()) && !exemptUntil.containsKey(name))
-                        .distinct()
-                        .toList(),
-                next);
+        return receivers
+                .flatMap(this::nearestStandbys)
+                .filter(name -> !name.equals(stream.name()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
-    private boolean storedDeadLetters(ConsumerState consumer) {
-        return stored(consumer) != stored(machine.consumer(consumer.name()));
+    private boolean takesFrom(StreamConfig receiver, String origin) {
+        return receiver.sources().stream()
+                .map(source -> stream.account().remote().formerNames().resolve(source.name()))
+                .anyMatch(origin::equals);
     }
 
-    private static long stored(ConsumerState consumer) {
-        return consumer == null || consumer.deadLetters() == null
-                ? 0
-                : consumer.deadLetters().stored();
+    /** Streams fail over together, so an outage of a third region need not hold up the standbys of this one. */
+    private Stream<String> nearestStandbys(StreamConfig receiver) {
+        List<String> all = streams.standbysOf(receiver).toList();
+        return all.stream().anyMatch(streams::existsHere) ? all.stream().filter(streams::existsHere) : all.stream();
     }
 
-    private void ask(Round round, List<String> standbys, Runnable next) {
-        if (standbys.isEmpty()) {
+    private void ask(Round round, WaitingCut cut, int index, Runnable next) {
+        if (index == cut.receivers().size()) {
+            timeout.reset();
             next.run();
             return;
         }
-        round.call(standbys.getFirst(), FailoverService.copyNow(), TIMEOUT_NANOS, reply -> {
+        String standby = cut.receivers().get(index);
+        round.call(standby, FailoverService.copyNow(), timeout.nanos(), reply -> {
             if (reply.isOk()) {
-                failures.remove(standbys.getFirst());
-                ask(round, standbys.subList(1, standbys.size()), next);
+                ask(round, cut, index + 1, next);
                 return;
             }
-            if (failures.merge(standbys.getFirst(), 1, Integer::sum) == MAX_FAILURES) {
-                failures.remove(standbys.getFirst());
-                exemptUntil.put(standbys.getFirst(), stream.group().loop().steady() + EXEMPT_NANOS);
-            }
-            round.fail("it waits for the mirror " + standbys.getFirst() + ": " + reply.error());
+            // The cut is given up: if that standby is promoted in an outage, the cut must not be committed after all.
+            String cause = WaitingCut.cause(standby, reply.error());
+            timeout.failed(reply);
+            search = new HandOverSearch(stream, cause, found -> {
+                freed = found;
+                stop();
+            });
+            search.start(cut);
+            round.fail(cause);
         });
     }
 }

@@ -29,6 +29,7 @@ final class OlderOrigin {
     private long knownLeader;
 
     private long copiedAt;
+    private boolean behind;
 
     OlderOrigin(StreamLeader stream) {
         this.stream = stream;
@@ -43,6 +44,11 @@ final class OlderOrigin {
 
     long copiedAt() {
         return copiedAt;
+    }
+
+    /** Whether the link had yet to bring messages that the origin had in the last round. */
+    boolean isBehind() {
+        return behind;
     }
 
     /** Whether a cut of this origin would remove only messages that the origin itself has removed. */
@@ -77,6 +83,7 @@ final class OlderOrigin {
         Countdown all = new Countdown(() -> {
             knownLeader = origin.positions().stream().allMatch(p -> p.storedAt() <= last) ? origin.leader() : 0;
             copiedAt = began;
+            behind = origin.last() > machine.store().state().lastSequence() && origin.first() <= origin.last();
             removals.follow(current, origin, () -> current.end(null));
         });
         // Later positions come with the headers of the mirrored messages.

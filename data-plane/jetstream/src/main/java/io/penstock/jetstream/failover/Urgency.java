@@ -1,10 +1,18 @@
 package io.penstock.jetstream.failover;
 
-/** Who waits for a standby's next cut. */
+/** Who waits for a standby's next cut. A round that serves several takes the one that is listed last. */
 enum Urgency {
     NONE,
     /** A stream that has handed messages over to the origin. */
     HAND_OVER,
-    /** A planned promotion. The origin's region is up, so the cut need not wait for other standbys. */
-    PROMOTION
+    /** A planned promotion. */
+    PROMOTION,
+    /** A {@link HandOverSearch}. A cut that would have to wait is only staged. */
+    STAGE,
+    /** The same, and a promotion keeps the staged messages. */
+    KEEP;
+
+    boolean onlyStages() {
+        return this == STAGE || this == KEEP;
+    }
 }

@@ -5,8 +5,11 @@ import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.MessageBytes;
+import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -33,6 +36,12 @@ public final class CutRecord {
     private static final int COMMIT = 5;
     private static final int TRIM = 6;
 
+    // These need cluster version 13.
+    private static final int MESSAGES_V2 = 7;
+    private static final int COMMIT_V2 = 8;
+    private static final int KEEP = 9;
+    private static final int RECORD_DELETIONS = 10;
+
     private CutRecord() {}
 
     /** From now on the standby applies no rule of its own, and copies only the stream of this identity. */
@@ -45,11 +54,21 @@ public final class CutRecord {
     }
 
     /** Stages messages of the next cut, encoded by {@link StreamCopy#addMessage}, behind the standby's last sequence. */
-    public static byte[] messages(long stream, long last, byte[] messages) {
-        return begin(stream, MESSAGES)
+    public static byte[] messages(long stream, boolean v2, long last, byte[] messages) {
+        return begin(stream, v2 ? MESSAGES_V2 : MESSAGES)
                 .varint(last)
                 .raw(messages, 0, messages.length)
                 .toBytes();
+    }
+
+    /** Makes a promotion keep the messages that are staged now, because another standby is about to rely on them. */
+    public static byte[] keep(long stream) {
+        return begin(stream, KEEP).toBytes();
+    }
+
+    /** Makes an origin record its deletions from now on. */
+    public static byte[] recordDeletions(long stream) {
+        return begin(stream, RECORD_DELETIONS).toBytes();
     }
 
     /** Stages a part of a large cut. */
@@ -60,14 +79,18 @@ public final class CutRecord {
     /**
      * Applies a cut with its last part.
      *
+     * @param v2 whether the cluster has reached version 13
      * @param base the id of the standby's cut so far
      * @param last the standby's last sequence, with the staged messages
      * @param refused the new consumers that the account has no room for, each with the reason
      */
     public static byte[] commit(
-            long stream, long base, long last, long time, Map<String, String> refused, StatePart part) {
-        ByteWriter out =
-                begin(stream, COMMIT).int64(base).varint(last).varint(time).varint(refused.size());
+            long stream, boolean v2, long base, long last, long time, Map<String, String> refused, StatePart part) {
+        ByteWriter out = begin(stream, v2 ? COMMIT_V2 : COMMIT)
+                .int64(base)
+                .varint(last)
+                .varint(time)
+                .varint(refused.size());
         refused.forEach((name, reason) -> out.text(name).text(reason));
         return withPart(out, part);
     }
@@ -97,6 +120,11 @@ public final class CutRecord {
     static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
         StandbyState standby = stream.features().standby();
         int operation = in.u8();
+        if (operation == RECORD_DELETIONS) {
+            stream.features().deletions().begin();
+            stream.messages().touched();
+            return ApplyResult.Status.DONE;
+        }
         if (!StreamRole.of(stream.config()).isStandby()
                 || stream.config().sealed()
                 || !(standby.takesCuts() || operation == FOLLOW)) {
@@ -112,13 +140,15 @@ public final class CutRecord {
         ApplyResult result = ApplyResult.Status.DONE;
         switch (operation) {
             case STOP -> standby.stop(in.text());
-            case MESSAGES -> result = stage(stream, in);
+            case MESSAGES, MESSAGES_V2 -> result = stage(stream, operation == MESSAGES_V2, in);
+            case KEEP -> standby.keep(stream.store().state().lastSequence());
             case PART -> result = ApplyResult.Status.found(addPart(stream, in));
-            case COMMIT -> result = ApplyResult.Status.found(applyCommit(stream, in));
+            case COMMIT, COMMIT_V2 ->
+                result = ApplyResult.Status.found(applyCommit(stream, operation == COMMIT_V2, in));
             case TRIM -> new CutRemovals(stream).trim(in.bool() ? now : 0);
             default -> throw new IllegalStateException("cut record of a newer version");
         }
-        if (operation == COMMIT || !counted) {
+        if (operation == COMMIT || operation == COMMIT_V2 || !counted) {
             standby.count(stream.store());
         } else {
             standby.history().counted(stream.store());
@@ -145,7 +175,7 @@ public final class CutRecord {
                 .put(new SourcePosition(Source.MIRROR_KEY, origin, last, state.lastTimestampNanos(), last));
     }
 
-    private static ApplyResult stage(StreamMachine stream, ByteReader in) {
+    private static ApplyResult stage(StreamMachine stream, boolean v2, ByteReader in) {
         if (in.varint() != stream.store().state().lastSequence()) {
             return ApplyResult.Status.ABSENT;
         }
@@ -171,8 +201,20 @@ public final class CutRecord {
             stream.messages().append(sequence, time, subject, message);
             stream.listener().stored(sequence, subject);
         }
+        if (v2 && taken > 0 && stream.features().standby().config() == null) {
+            keepWholeBatches(stream, message);
+        }
         notePosition(stream);
         return new SourcedRecord.Result(taken, null, republished);
+    }
+
+    /** Before the first cut, a promotion keeps all but the atomic batch that the last message leaves open. */
+    private static void keepWholeBatches(StreamMachine stream, MessageBytes last) {
+        StandbyState standby = stream.features().standby();
+        BatchPart part =
+                last.headersLength == 0 ? null : BatchPart.of(last.array, last.headersOffset, last.headersLength);
+        long open = part != null && part.commit() == BatchPart.Commit.NONE ? Math.max(0, part.sequence()) : 0;
+        standby.keep(Math.max(standby.kept().orElse(0), stream.store().state().lastSequence() - open));
     }
 
     private static boolean addPart(StreamMachine stream, ByteReader in) {
@@ -184,7 +226,7 @@ public final class CutRecord {
         return fits;
     }
 
-    private static boolean applyCommit(StreamMachine stream, ByteReader in) {
+    private static boolean applyCommit(StreamMachine stream, boolean v2, ByteReader in) {
         if (in.int64() != stream.features().standby().cut().id()
                 || in.varint() != stream.store().state().lastSequence()) {
             return false;
@@ -197,6 +239,11 @@ public final class CutRecord {
         boolean whole = addPart(stream, in);
         if (whole) {
             take(stream, time, refused, new ByteReader(stream.features().parts.take()));
+            if (v2) {
+                stream.features()
+                        .standby()
+                        .keep(stream.features().standby().cut().last());
+            }
         }
         return whole;
     }
@@ -229,7 +276,7 @@ public final class CutRecord {
     }
 
     /**
-     * Gives a standby that has just been promoted the state of its last cut. Without a cut it keeps all that it has.
+     * Gives a standby that has just been promoted the state of its last cut. Without a cut it has only messages.
      *
      * @return the configuration whose rules its messages obey
      */
@@ -239,6 +286,7 @@ public final class CutRecord {
         StreamConfig obeyed = standby.config();
         var _ = stream.features().parts.take();
         if (obeyed == null) {
+            standby.kept().ifPresent(kept -> dropAbove(stream, kept));
             stream.messages().expiry().clear();
             if (stream.config().allowMsgTtl()) {
                 stream.messages()
@@ -249,30 +297,44 @@ public final class CutRecord {
         } else {
             standby.history().recount(store);
             standby.count(store);
-            if (store.state().lastSequence() > standby.cut().last()) {
-                stream.messages()
-                        .purgeRange(
-                                SubjectFilter.ALL,
-                                standby.cut().last() + 1,
-                                store.state().lastSequence());
-            }
+            long kept = Math.max(standby.cut().last(), standby.kept().orElse(0));
+            dropAbove(stream, kept);
             if (standby.gap() > 0) {
                 stream.features().schedules().removeGone(0, Long.MAX_VALUE, sequence -> store.storedSize(sequence) > 0);
             }
+            boolean finalCut = standby.kept().isPresent()
+                    && SkippedSequences.of(stream.config()).isEmpty();
             stream.consumerRecords()
                     .resumeCopies(
-                            standby.history().messages() > 0 ? standby.cut().first() - 1 : 0);
+                            standby.history().messages() > 0 ? standby.cut().first() - 1 : 0, finalCut);
             wake(stream, standby);
+            if (kept > standby.cut().last() && stream.config().allowMsgTtl()) {
+                ExpiryIndex expiry = stream.messages().expiry();
+                expiry.unread(
+                        expiry.firstUnread() > 0
+                                ? expiry.firstUnread()
+                                : standby.cut().last() + 1,
+                        kept);
+            }
         }
         standby.promoted();
         return obeyed;
+    }
+
+    private static void dropAbove(StreamMachine stream, long sequence) {
+        long last = stream.store().state().lastSequence();
+        if (last > sequence) {
+            stream.messages().purgeRange(SubjectFilter.ALL, sequence + 1, last);
+        }
     }
 
     private static void wake(StreamMachine stream, StandbyState standby) {
         FeatureState features = stream.features();
         features.positions().clear();
         for (StateKind kind : Cut.DORMANT) {
-            byte[] encoded = standby.dormant(kind.name());
+            // A newer origin sends its deletions also to a cluster whose older nodes would ignore them.
+            boolean known = kind != StateKind.DELETIONS || standby.kept().isPresent();
+            byte[] encoded = known ? standby.dormant(kind.name()) : null;
             // Schemas that were bound to the standby stay, because the control plane counts their generations.
             if (encoded != null && !features.has(kind)) {
                 features.of(kind).decode(new ByteReader(encoded));

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
@@ -27,6 +28,7 @@ public final class FeatureState {
     private final ScheduleIndex schedules = new ScheduleIndex();
     private final ProducerSequences producers = new ProducerSequences();
     private final StandbyState standby = new StandbyState();
+    private final Deletions deletions = new Deletions();
     private final RecentPublishes recent = new RecentPublishes();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
@@ -47,6 +49,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
+            case DELETIONS -> deletions.exists();
             case STANDBY -> standby.exists();
             case SCHEMAS -> schemas.exists();
             case ARCHIVE -> archive.exists();
@@ -61,6 +64,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
+            case DELETIONS -> deletions;
             case STANDBY -> standby;
             case SCHEMAS -> schemas;
             case ARCHIVE -> archive;
@@ -114,6 +118,10 @@ public final class FeatureState {
             mqtt = new MqttSessionTable(store, remover);
         }
         return mqtt;
+    }
+
+    public Deletions deletions() {
+        return deletions;
     }
 
     public StandbyState standby() {

@@ -273,7 +273,8 @@ public final class RecordApplier {
         long below = in.varint();
         long keep = in.varint();
         long from = in.hasMore() ? in.varint() : 0;
-        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), below, keep, from));
+        boolean requested = in.hasMore() && in.bool();
+        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), below, keep, from, requested));
     }
 
     private static ApplyResult putConsumer(StreamConsumers consumers, long now, ByteReader in) {

@@ -108,11 +108,11 @@ final class StreamConsumers {
     }
 
     /** Prepares the copies of a promoted standby. They pass over its extra history up to this sequence. */
-    void resumeCopies(long discarded) {
+    void resumeCopies(long discarded, boolean finalCut) {
         for (ConsumerState consumer : List.copyOf(table.all())) {
             if (consumer.origin() != null) {
                 table.edit(consumer, copy -> {
-                    CutConsumers.renewProducer(copy);
+                    CutConsumers.renewProducer(copy, finalCut);
                     copy.skipTo(discarded);
                 });
             }

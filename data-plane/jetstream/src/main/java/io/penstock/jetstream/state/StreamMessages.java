@@ -126,6 +126,16 @@ final class StreamMessages {
         return remove(sequence, subject, erase ? Removal.Cause.ERASED : Removal.Cause.DELETED);
     }
 
+    /** The same at a client's request. */
+    boolean delete(long sequence, String subject, boolean erase) {
+        Removal.Cause cause = erase ? Removal.Cause.ERASED : Removal.Cause.DELETED;
+        boolean held = remove(sequence, subject, cause);
+        if (held) {
+            features.deletions().add(config, cause, sequence, sequence, SubjectFilter.ALL);
+        }
+        return held;
+    }
+
     /** Removes a message because of a limit. */
     void discard(long sequence, String subject) {
         remove(sequence, subject, Removal.Cause.DISCARDED);
@@ -170,14 +180,20 @@ final class StreamMessages {
      * message gets that sequence, as nats-server has it.
      */
     long purge(SubjectFilter filter, long belowSequence, long keep) {
+        return purge(filter, belowSequence, keep, false);
+    }
+
+    /** @param requested whether a client asked for it */
+    long purge(SubjectFilter filter, long belowSequence, long keep, boolean requested) {
+        long first = store.state().firstSequence();
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
         long purged = store.purge(filter, belowSequence, keep);
         dropSchedules(scheduled, 0, belowSequence == 0 ? Long.MAX_VALUE : belowSequence - 1);
         long last = store.state().lastSequence();
-        if (purged > 0 && !removals.isEmpty()) {
+        if (purged > 0 && (!removals.isEmpty() || features.deletions().exists())) {
             long below = keep == 0 ? belowSequence : store.nextSequence(filter, 1);
-            notePurge(filter, 1, below == 0 ? last : below - 1);
+            notePurge(filter, first, below <= 0 ? last : below - 1, requested);
         }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
@@ -193,8 +209,14 @@ final class StreamMessages {
         return purged;
     }
 
-    private void notePurge(SubjectFilter filter, long from, long to) {
-        removals.removed(filter.isAll() ? Removal.Cause.DISCARDED : Removal.Cause.DELETED, from, to, filter);
+    private void notePurge(SubjectFilter filter, long from, long to, boolean requested) {
+        if (requested || !filter.isAll()) {
+            long end = Math.min(to, store.state().lastSequence());
+            features.deletions().add(config, Removal.Cause.DELETED, from, end, filter);
+            removals.removed(Removal.Cause.DELETED, from, end, filter);
+        } else {
+            removals.removed(Removal.Cause.DISCARDED, from, to, filter);
+        }
     }
 
     /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
@@ -214,7 +236,7 @@ final class StreamMessages {
         long purged = store.purgeRange(filter, from, to);
         dropSchedules(scheduled, from, to);
         if (purged > 0) {
-            notePurge(filter, from, to);
+            notePurge(filter, from, to, true);
             events.purged();
         }
         return purged;

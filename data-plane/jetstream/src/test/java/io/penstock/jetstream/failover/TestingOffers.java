@@ -6,13 +6,14 @@ import io.penstock.protocol.binary.ByteReader;
 public final class TestingOffers {
     private TestingOffers() {}
 
-    /** The id of the cut that a reply offers; 0 for another reply. */
-    public static long idIn(byte[] reply) {
+    /** The id of the cut that a reply offers of the stream with this identity; 0 for another reply. */
+    public static long idIn(byte[] reply, String origin) {
         try {
             ByteReader in = new ByteReader(reply);
             return in.u8() == 0
                             && in.text().isEmpty()
                             && CutAnswer.read(new ByteReader(in.block())) instanceof CutAnswer.Offer offer
+                            && offer.origin().identity().equals(origin)
                     ? offer.id()
                     : 0;
         } catch (IndexOutOfBoundsException | IllegalStateException e) {

@@ -91,7 +91,9 @@ class StateFormatsTest {
         target.place(new StreamPlacement(0, 0, Phase.IMPORTING, 0));
         ByteWriter messages = new ByteWriter(64);
         for (long sequence = 1; sequence <= source.store().state().lastSequence(); sequence++) {
-            StreamCopy.addMessage(messages, source.store().load(sequence));
+            if (source.store().storedSize(sequence) > 0) {
+                StreamCopy.addMessage(messages, source.store().load(sequence));
+            }
         }
         StreamCopy.takeMessages(target, new ByteReader(messages.toBytes()));
         StreamCopy.takeRest(target, new ByteReader(recorded("move." + name)));

@@ -62,6 +62,12 @@ public final class TestingStates {
             case MQTT_SESSIONS ->
                 mqtt(new MqttRecord.Attach("c", new MqttOwner("n1", 1), false, 3600, new byte[] {7}, 5, 10))
                         .andThen(mqtt(new MqttRecord.Dropped(MqttDrop.DEAD_LETTER_DISCARDED, 3)));
+            case DELETIONS ->
+                stream -> {
+                    stream.features().deletions().begin();
+                    apply(stream, TestingRecords.publish(subject + "f", ""));
+                    stream.remove(stream.store().state().lastSequence(), null, false);
+                };
             case STANDBY ->
                 stream -> {
                     StandbyState standby = stream.features().standby();

@@ -73,7 +73,7 @@ final class LetterSender {
         // While the target refuses, one message is enough to find out.
         List<DeadLetter> due = letters().waiting().stream()
                 .limit(steps.error() == null ? LetterRequest.MOST_MESSAGES : 1)
-                .takeWhile(letter -> letter.number() <= logged)
+                .takeWhile(letter -> letter.number() <= logged && letters().hasProducerFor(letter))
                 .toList();
         if (due.isEmpty()) {
             steps.rest();

@@ -32,6 +32,7 @@ final class RedriveRun {
     private final StreamLookup streams;
     private final Runnable added;
     private final Steps steps;
+    private final GrowingTimeout copyTimeout = new GrowingTimeout();
 
     /** When the rate allows the next batch, by the steady clock. */
     private long nextBatchAt = Long.MIN_VALUE;
@@ -169,19 +170,22 @@ final class RedriveRun {
         });
     }
 
-    /**
-     * Lets the receiver's standbys copy the batch first, or a failover could find it in neither stream. One that fails or
-     * is silent does not stop the redrive.
-     */
+    /** Lets the receiver's standbys copy the batch first, or a failover could find it in neither stream. */
     private void deleteAfter(List<String> standbys) {
         if (standbys.isEmpty()) {
+            copyTimeout.reset();
             delete();
-        } else {
-            steps.ask(
-                    standbys.getFirst(),
-                    LetterRequest.ForFailover.copyNow(),
-                    _ -> deleteAfter(standbys.subList(1, standbys.size())));
+            return;
         }
+        steps.ask(standbys.getFirst(), LetterRequest.ForFailover.copyNow(), copyTimeout.nanos(), reply -> {
+            if (reply.isOk()) {
+                deleteAfter(standbys.subList(1, standbys.size()));
+            } else {
+                copyTimeout.failed(reply);
+                failed(LetterReply.refused("the dead letters stay until the failover mirror " + standbys.getFirst()
+                        + " has the redriven messages: " + reply.error()));
+            }
+        });
     }
 
     private void delete() {

@@ -4,6 +4,7 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -41,7 +42,8 @@ public record StreamLookup(GroupContext group, AccountContext account) {
                 || account.remote().formerNames().holder(name) != null;
     }
 
-    private boolean existsHere(String name) {
+    /** Whether the stream is in this region. */
+    public boolean existsHere(String name) {
         return group.assignments() == null
                 ? account.shared().directory().get(name) != null
                 : group.assignments().get(account.name(), name) != null;
@@ -56,9 +58,17 @@ public record StreamLookup(GroupContext group, AccountContext account) {
     /** The names of a stream's standbys. */
     public Stream<String> standbysOf(StreamConfig origin) {
         List<String> names = Failover.names(origin);
-        return all().filter(other -> StreamRole.of(other).isStandby()
-                        && names.contains(other.mirror().name()))
-                .map(StreamConfig::name);
+        return standbys().filter(other -> names.contains(other.mirror().name())).map(StreamConfig::name);
+    }
+
+    /** Leaves out those that their owner has sealed, suspended or moved to the trash. */
+    public Stream<StreamConfig> standbys() {
+        return all().filter(StreamLookup::copies);
+    }
+
+    /** Whether the stream is a standby that is meant to follow its origin now. */
+    public static boolean copies(StreamConfig config) {
+        return StreamRole.of(config).isStandby() && !config.sealed() && !MetadataFlag.SUSPENDED.isSet(config);
     }
 
     private Stream<StreamConfig> allHere() {

@@ -66,9 +66,13 @@ public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<Stri
     /**
      * Makes a promoted copy choose a new producer id. Its origin may have used the next numbers for other dead letters,
      * which would then count as stored.
+     *
+     * @param finalCut whether the origin had stopped. Waiting dead letters then keep their id, so that none is stored twice
      */
-    public static void renewProducer(ConsumerState copy) {
-        if (copy.deadLetters() != null) {
+    public static void renewProducer(ConsumerState copy, boolean finalCut) {
+        if (copy.deadLetters() != null && finalCut) {
+            copy.deadLetters().renewProducerLater();
+        } else if (copy.deadLetters() != null) {
             copy.deadLetters().producer(0);
         }
     }

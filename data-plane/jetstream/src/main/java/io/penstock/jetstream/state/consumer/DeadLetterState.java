@@ -11,6 +11,9 @@ import java.util.List;
 public final class DeadLetterState {
     private static final int FIXED_BYTES = 240;
 
+    /** The bits of a dead letter's number above these count the calls of {@link #renewProducerLater}. */
+    private static final int NUMBER_BITS = 44;
+
     private final SortedPages<Long, DeadLetter> waiting;
     private final SortedPages<Long, RedrivenMessage> redriven;
 
@@ -51,6 +54,24 @@ public final class DeadLetterState {
         producer = chosen;
     }
 
+    /** The dead letters that wait now keep their producer id, and later ones get a new one. */
+    void renewProducerLater() {
+        if (waiting.isEmpty()) {
+            producer = 0;
+        } else if (!isInherited(firstWaiting())) {
+            lastNumber = ((lastNumber >>> NUMBER_BITS) + 1) << NUMBER_BITS;
+        }
+    }
+
+    private boolean isInherited(DeadLetter letter) {
+        return letter != null && (letter.number() >>> NUMBER_BITS) < (lastNumber >>> NUMBER_BITS);
+    }
+
+    /** Whether a waiting dead letter may be sent under the present producer id. */
+    public boolean hasProducerFor(DeadLetter letter) {
+        return producer != 0 && (isInherited(letter) || !isInherited(firstWaiting()));
+    }
+
     void add(long sequence, DeadLetter.Reason reason, String detail) {
         add(new DeadLetter(++lastNumber, sequence, reason, detail));
     }
@@ -63,6 +84,9 @@ public final class DeadLetterState {
     private void drop(DeadLetter letter) {
         waiting.removeKey(letter.number());
         waitingBytes -= letter.memoryBytes();
+        if (isInherited(letter) && !isInherited(firstWaiting())) {
+            producer = 0;
+        }
     }
 
     void settle(DeadLetter letter, DeadLetter.Outcome outcome) {

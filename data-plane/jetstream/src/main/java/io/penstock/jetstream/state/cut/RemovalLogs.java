@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Passes a stream's removals to the logs of its standbys. It is not replicated. Owned by the loop. */
 public final class RemovalLogs {
-    /** Every replica remembers so many erasures, because a scan cannot tell them from other removals. */
+    /** Every replica remembers so many erasures, for the time before the stream records its {@link Deletions}. */
     public static final int MAX_ERASURES = 1_024;
 
     private final List<RemovalLog> logs = new ArrayList<>(0);

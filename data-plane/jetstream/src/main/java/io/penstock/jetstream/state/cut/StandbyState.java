@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.cut;
 
 import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -9,6 +10,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -17,6 +19,10 @@ import java.util.function.Consumer;
  * remain, by which the origin's other standbys recognise the successor.
  */
 public final class StandbyState implements OptionalState {
+    /** Names the dormant sequence up to which the extra history may have messages that the origin has deleted. */
+    public static final String MISSED_DELETIONS = "missed deletions";
+
+    private static final String KEPT = "kept";
     private static final int FIXED_BYTES = 1_500;
     private static final int ENTRY_BYTES = 120;
 
@@ -100,6 +106,30 @@ public final class StandbyState implements OptionalState {
     /** The cut's consumers that the standby lacks, each with the reason. */
     public Map<String, String> missingConsumers() {
         return Collections.unmodifiableMap(missingConsumers);
+    }
+
+    /** The last sequence that a promotion keeps. Only the records of cluster version 13 set it. */
+    public OptionalLong kept() {
+        return number(KEPT);
+    }
+
+    public void keep(long sequence) {
+        putDormant(KEPT, new ByteWriter(10).varint(sequence).toBytes());
+    }
+
+    /** How many {@link Deletions} the origin had recorded at the last cut. */
+    public long deletionsSeen() {
+        return number(StateKind.DELETIONS.name()).orElse(0);
+    }
+
+    public boolean mayHoldDeleted(StreamStore store) {
+        long upTo = number(MISSED_DELETIONS).orElse(0);
+        return upTo > 0 && history.messages() > 0 && store.state().firstSequence() <= upTo;
+    }
+
+    private OptionalLong number(String name) {
+        byte[] encoded = dormant.get(name);
+        return encoded == null ? OptionalLong.empty() : OptionalLong.of(new ByteReader(encoded).varint());
     }
 
     /** Null when no cut has brought it. */

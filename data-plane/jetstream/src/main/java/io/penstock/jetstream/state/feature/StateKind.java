@@ -10,6 +10,8 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
+    /** No standby follows an origin that was restored or has lost its messages. */
+    DELETIONS(10, Transfer.MEMORY_RESTART, Transfer.BACKUP),
     /** A restored standby takes a whole cut. */
     STANDBY(9, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** Nodes resend only to the stream that they first sent to. */

@@ -1,0 +1,100 @@
+package io.penstock.jetstream.state.cut;
+
+import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.Consumer;
+
+/**
+ * The latest deletions, erasures and purges that clients asked of an origin. A new leader's scan could not tell them from
+ * the work of limits, which a standby may keep as extra history. A stream records them from its first standby's request on.
+ */
+public final class Deletions implements OptionalState {
+    /** Beyond this size the oldest quarter is forgotten. A deletion takes 4 to 11 bytes, and a purge also its filter. */
+    public static final int MAX_BYTES = 32 << 10;
+
+    /** Encoded {@link Removal}s, oldest first; null while nothing is recorded. */
+    private ByteWriter entries;
+
+    private long count;
+    private long forgotten;
+
+    public boolean exists() {
+        return entries != null;
+    }
+
+    public void begin() {
+        entries = exists() ? entries : new ByteWriter(16);
+    }
+
+    /** Only erasures matter to the standby of a queue or bucket, because it has no extra history. */
+    public void add(StreamConfig config, Removal.Cause cause, long from, long to, SubjectFilter filter) {
+        if (!exists() || (cause != Removal.Cause.ERASED && !CutConfig.allowsHistory(config))) {
+            return;
+        }
+        Removal.write(entries, cause, from, to, filter);
+        count++;
+        if (entries.length() > MAX_BYTES) {
+            ByteReader in = reader();
+            for (; in.end() - in.position() > MAX_BYTES / 4 * 3; forgotten++) {
+                var _ = Removal.read(in);
+            }
+            entries = new ByteWriter(MAX_BYTES).raw(in.array(), in.position(), in.end() - in.position());
+        }
+    }
+
+    /** How many of the first entries are gone. */
+    public long forgotten() {
+        return forgotten;
+    }
+
+    /** Adds all entries to a log, except the first {@code seen}. */
+    public void replay(long seen, RemovalLog log) {
+        if (!exists()) {
+            return;
+        }
+        ByteReader in = reader();
+        for (long number = forgotten; in.hasMore(); number++) {
+            Removal removal = Removal.read(in);
+            if (number >= seen) {
+                log.add(removal.cause(), removal.from(), removal.to(), removal.filter());
+            }
+        }
+    }
+
+    private ByteReader reader() {
+        return new ByteReader(entries.array(), 0, entries.length());
+    }
+
+    /** The count comes first, where {@link StandbyState#deletionsSeen} reads it. */
+    @Override
+    public Consumer<ByteWriter> freeze() {
+        ByteWriter frozen = new ByteWriter(32).varint(count).varint(forgotten).bool(exists());
+        if (exists()) {
+            frozen.varint(entries.length()).raw(entries);
+        }
+        return out -> out.raw(frozen);
+    }
+
+    @Override
+    public void decode(ByteReader in) {
+        count = in.varint();
+        forgotten = in.varint();
+        if (in.bool()) {
+            byte[] bytes = in.block();
+            entries = new ByteWriter(bytes.length + 16).raw(bytes, 0, bytes.length);
+        }
+    }
+
+    @Override
+    public long digest(long sum) {
+        return sum * 31 + count;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return exists() ? entries.array().length : 0;
+    }
+}

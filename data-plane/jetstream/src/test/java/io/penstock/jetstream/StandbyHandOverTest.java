@@ -1,0 +1,269 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A message that passes from one stream to another is always in one of their standbys. */
+class StandbyHandOverTest extends TestingFailover {
+    private static final String QUEUE = ",'retention':'workqueue'";
+    private static final String DEAD_LETTERS = "'metadata':{'penstock.dead_letter_subject':'dead'}";
+
+    private void terminate(TestingRegions.Client client) {
+        client.request(pull(client, "S.c", 1).getFirst().reply(), "+TERM");
+    }
+
+    @Test
+    void aRewoundConsumersDeadLetterIsNotTakenForAnEarlierOne() {
+        mirrored("S", QUEUE);
+        north.stream("DEAD", "'subjects':['dead']");
+        west.consumer("S", "c", DEAD_LETTERS);
+        publish(west, 1, 3);
+        terminate(west);
+        settle();
+        deafen("S");
+        terminate(west);
+        settle();
+        failOver();
+        assertThat(work(east, "S.c", 1)).containsExactly("2");
+        terminate(east);
+        settle();
+        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1", "2", "3");
+    }
+
+    private void queueWithDeadLetters() {
+        mirrored("S", QUEUE);
+        west.stream("NEXT", "'subjects':['dead']");
+        east.stream("NEXT_M", mirrorOf("NEXT"));
+        west.consumer("S", "c", DEAD_LETTERS);
+        publish(west, 1, 1);
+        settle();
+    }
+
+    @Test
+    void aDeadLetterStaysUntilTheReceiversStandbyHasIt() {
+        queueWithDeadLetters();
+        deafen("NEXT");
+        terminate(west);
+        assertHandedOverLater();
+    }
+
+    @Test
+    void aSourcedJobStaysUntilTheReceiversStandbyHasIt() {
+        mirrored("S", QUEUE);
+        west.stream("NEXT", "'subjects':['next']");
+        east.stream("NEXT_M", mirrorOf("NEXT"));
+        publish(west, 1, 1);
+        settle();
+        deafen("NEXT");
+        west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['next'],'sources':[{'name':'S'}]"));
+        assertHandedOverLater();
+    }
+
+    private void assertHandedOverLater() {
+        regions.run(200 * SECOND);
+        assertThat(east.info("M").at("/failover/error").asText()).contains("reached the mirror NEXT_M");
+        assertThat(List.of("S", "NEXT", "M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L, 1L, 0L);
+        regions.gateways.deaf.clear();
+        regions.run(8 * SECOND);
+        assertThat(List.of("M", "NEXT_M")).map(east::messages).containsExactly(0L, 1L);
+    }
+
+    private void waitingForTheReceiver() {
+        queueWithDeadLetters();
+        deafen("NEXT");
+        terminate(west);
+        regions.run(30 * SECOND);
+        publish(west, 2, 2);
+        regions.run(30 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "promoted", "suspended", "stopped"})
+    void theWaitEndsWithTheReceiversStandby(String end) {
+        waitingForTheReceiver();
+        switch (end) {
+            case "deleted" -> east.ok("STREAM.DELETE.NEXT_M", "");
+            case "promoted" -> east.ok("STREAM.PROMOTE.NEXT_M", "");
+            case "suspended" ->
+                east.ok(
+                        "STREAM.UPDATE.NEXT_M",
+                        config(
+                                "NEXT_M",
+                                "'mirror':{'name':'NEXT'},'metadata':{'penstock.failover':'true','penstock.suspended':'true'}"));
+            default -> {
+                west.ok("STREAM.DELETE.NEXT", "");
+                west.stream("NEXT", "'subjects':['dead']");
+                regions.gateways.deaf.clear();
+            }
+        }
+        regions.run(10 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    @Test
+    void aJobSurvivesWhenTheReceiverFailsOverFirst() {
+        waitingForTheReceiver();
+        assertThat(east.api("STREAM.PROMOTE.M", "{'planned':true}")
+                        .at("/error/description")
+                        .asText())
+                .contains("NEXT_M");
+        regions.cut(westRegion);
+        east.ok("STREAM.PROMOTE.NEXT_M", "");
+        regions.run(30 * SECOND);
+        east.ok("STREAM.PROMOTE.M", "");
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+    }
+
+    @Test
+    void onlyTheReceiversStandbyInTheSameRegionIsAwaited() {
+        queueWithDeadLetters();
+        north.stream("AWAY", mirrorOf("NEXT"));
+        regions.cut(regions.get(1));
+        terminate(west);
+        publish(west, 2, 2);
+        regions.run(15 * SECOND);
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+        deafen("NEXT");
+        terminate(west);
+        regions.run(4 * SECOND);
+        assertThat(payloads(westRegion, "S")).isEmpty();
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    @Test
+    void aRedrivenJobIsInAStandbyBeforeItsDeadLetterIsDeleted() {
+        queueWithDeadLetters();
+        terminate(west);
+        settle();
+        west.send("$JS.API.CONSUMER.REDRIVE.S.c", "{'all':true}");
+        for (int i = 0; i < 1_000 && !payloads(westRegion, "NEXT").isEmpty(); i++) {
+            regions.run(SECOND / 1_000);
+        }
+        assertThat(payloads(westRegion, "NEXT")).isEmpty();
+        failOver();
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+    }
+
+    @Test
+    void aRedriveKeepsItsDeadLettersUntilTheStandbyHasTheJobs() {
+        redriveWhileTheStandbyIsBehind();
+        // Another job dies meanwhile, so messages pass in both directions.
+        publish(west, 2, 2);
+        west.request(pull(west, "S.c", 2).getLast().reply(), "+TERM");
+        regions.gateways.deaf.clear();
+        regions.run(10 * SECOND);
+        assertThat(payloads(eastRegion, "NEXT_M")).containsExactly("2");
+        failOver();
+        regions.run(30 * SECOND);
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+    }
+
+    @Test
+    void aRedriveThatWaitsForAStandbyCanBeCancelled() {
+        redriveWhileTheStandbyIsBehind();
+        west.ok("CONSUMER.REDRIVE.S.c", "{'cancel':true}");
+        regions.run(10 * SECOND);
+        assertThat(west.ok("CONSUMER.STATUS.S.c", "").get("redrive").toString()).contains("cancelled");
+        assertThat(payloads(westRegion, "NEXT")).containsExactly("1");
+    }
+
+    private void redriveWhileTheStandbyIsBehind() {
+        queueWithDeadLetters();
+        terminate(west);
+        settle();
+        deafen("S");
+        west.ok("CONSUMER.REDRIVE.S.c", "{'all':true}");
+        regions.run(90 * SECOND);
+        assertThat(payloads(eastRegion, "NEXT_M")).containsExactly("1");
+        assertThat(west.ok("CONSUMER.STATUS.S.c", "").get("redrive").toString())
+                .contains("until the failover mirror M has");
+    }
+
+    /** Each of the streams Q0, Q1 and so on has given one job to the next, unseen by the standbys. */
+    private List<String> ring(int size) {
+        for (int i = 0; i < size; i++) {
+            west.stream("Q" + i, "'subjects':['job.%d','dead.%d']".formatted(i, i) + QUEUE);
+            east.stream("M" + i, mirrorOf("Q" + i));
+        }
+        for (int i = 0; i < size; i++) {
+            west.consumer(
+                    "Q" + i,
+                    "c",
+                    "'filter_subject':'job.%d','metadata':{'penstock.dead_letter_subject':'dead.%d'}"
+                            .formatted(i, (i + 1) % size));
+            west.json("job." + i, "M" + i);
+        }
+        settle();
+        regions.cut(eastRegion);
+        for (int i = 0; i < size; i++) {
+            west.request(pull(west, "Q" + i + ".c", 1).getFirst().reply(), "+TERM");
+        }
+        settle();
+        regions.heal();
+        return IntStream.range(0, size).mapToObj(i -> "M" + i).toList();
+    }
+
+    private boolean hasGivenUpItsJob(String standby) {
+        return !payloads(eastRegion, standby).contains(standby);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void standbysThatWaitForEachOtherCatchUp(int size) {
+        List<String> standbys = ring(size);
+        regions.run(20 * SECOND);
+        assertThat(standbys)
+                .allMatch(this::hasGivenUpItsJob)
+                .noneMatch(name -> east.info(name).get("failover").has("error"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aFailoverAfterTheFirstCommitOfACycleLosesNoJob(int size) {
+        List<String> standbys = ring(size);
+        for (int i = 0; i < 20_000 && standbys.stream().noneMatch(this::hasGivenUpItsJob); i++) {
+            regions.run(SECOND / 1_000);
+        }
+        regions.cut(westRegion);
+        eastRegion.restart();
+        settle();
+        assertThat(standbys).map(this::hasGivenUpItsJob).contains(true, false);
+        standbys.forEach(name -> east.ok("STREAM.PROMOTE." + name, ""));
+        assertThat(standbys).flatMap(name -> payloads(eastRegion, name)).containsAll(standbys);
+    }
+
+    @Test
+    void aPlannedPromotionStoresNoDeadLetterTwice() {
+        mirrored("S", QUEUE);
+        north.stream("DEAD", "'subjects':['dead']");
+        west.consumer("S", "c", DEAD_LETTERS);
+        publish(west, 1, 3);
+        List<Message> jobs = pull(west, "S.c", 3);
+        regions.gateways.unconfirmedLetters = true;
+        west.request(jobs.get(0).reply(), "+TERM");
+        settle();
+        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1");
+        east.ok("STREAM.PROMOTE.M", "{'planned':true}");
+        east.request(jobs.get(1).reply(), "+TERM");
+        eastRegion.restart();
+        regions.gateways.unconfirmedLetters = false;
+        regions.run(10 * SECOND);
+        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1", "2");
+
+        // The origin serves again, and its next number must not count as stored.
+        east.ok("STREAM.DELETE.M", "");
+        regions.run(10 * SECOND);
+        west.request(jobs.get(2).reply(), "+TERM");
+        settle();
+        assertThat(payloads(regions.get(1), "DEAD")).containsExactly("1", "2", "3");
+    }
+}
