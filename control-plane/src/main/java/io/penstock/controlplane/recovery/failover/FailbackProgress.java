@@ -4,11 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** What one run of a {@link FailbackTask} passes to the next. */
 final class FailbackProgress {
+    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
+    /** The longest wait is 64 minutes. */
+    private static final int MAX_DOUBLINGS = 7;
+
+    /** Attempts to promote, each of which has paused the live stream. */
+    private int promotions;
+
     /** The side stream has all that it must keep below this sequence, while its state is {@link #sideState}. */
     private long comparedBelow;
 
@@ -52,18 +60,27 @@ final class FailbackProgress {
         return side.created().asText() + "/" + side.lastSeq() + "/" + side.messages();
     }
 
+    void countPromotion() {
+        promotions++;
+    }
+
+    Duration waitAfterRefusal() {
+        return AFTER_REFUSAL.multipliedBy(1L << Math.clamp(promotions - 1L, 0, MAX_DOUBLINGS));
+    }
+
     /** One word. */
     String encode() {
-        return comparedBelow + "," + sideState;
+        return comparedBelow + "," + sideState + "," + promotions;
     }
 
     /** Reads the last word of a task. A new task has none of this form. */
     static FailbackProgress decode(String task) {
         String[] parts = task.substring(task.lastIndexOf(' ') + 1).split(",", -1);
         FailbackProgress progress = new FailbackProgress();
-        if (parts.length > 1) {
+        if (parts.length > 2) {
             progress.comparedBelow = Long.parseLong(parts[0]);
             progress.sideState = parts[1];
+            progress.promotions = Integer.parseInt(parts[2]);
         }
         return progress;
     }

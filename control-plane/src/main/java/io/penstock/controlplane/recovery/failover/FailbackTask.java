@@ -32,15 +32,12 @@ import java.util.stream.Stream;
 class FailbackTask implements DueHandler {
     private static final String KIND = "stream.fail_back";
     private static final Duration POLL = Duration.ofSeconds(1);
-    /** An aborted promotion has paused the live stream, so the next attempt must not follow at once. */
-    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
-
     /** Other due tasks wait while one run compares messages. */
     private static final Duration MAX_COMPARING = Duration.ofSeconds(3);
 
     private static final Duration LONGEST = Duration.ofHours(24);
-    /** A mirror with a younger state can catch up within a planned promotion. */
-    private static final Duration CAUGHT_UP = Duration.ofSeconds(3);
+    /** A mirror with a younger state can catch up within the 2 s of a planned promotion. */
+    private static final Duration CAUGHT_UP = Duration.ofMillis(1_500);
 
     private enum Step {
         KEEP_UNCOPIED,
@@ -134,7 +131,7 @@ class FailbackTask implements DueHandler {
                             KIND,
                             String.join(" ", operation.id(), plan.encode(), progress.encode()),
                             task.accountId(),
-                            clock.instant().plus(outcome.error() == null ? POLL : AFTER_REFUSAL));
+                            clock.instant().plus(outcome.error() == null ? POLL : progress.waitAfterRefusal()));
                 }
             }
             return null;
@@ -146,7 +143,7 @@ class FailbackTask implements DueHandler {
             boolean done = switch (step) {
                 case KEEP_UNCOPIED -> plan.side().isEmpty() || keep(task, plan);
                 case REPLACE_WITH_MIRROR -> replace(task, plan, progress);
-                case PROMOTE -> promote(task, plan);
+                case PROMOTE -> promote(task, plan, progress);
             };
             return new Operations.Step(step.word(), done ? "succeeded" : "running", null);
         } catch (ProblemException refused) {
@@ -228,21 +225,19 @@ class FailbackTask implements DueHandler {
                 && progress.isAbout(living(task, plan.side()));
     }
 
-    private boolean promote(DueTasks.Task task, FailbackPlan plan) {
+    private boolean promote(DueTasks.Task task, FailbackPlan plan, FailbackProgress progress) {
         String account = task.accountId();
         StreamInfo mirror = living(task, plan.stream());
         if (mirror.isMirror()) {
             var _ = living(task, plan.live());
             requireCopying(mirror, mirror.failover().path("error").asText());
-            boolean idle = mirror.json().at("/mirror/lag").asLong() == 0;
-            if (mirror.failoverAge()
-                    .filter(age -> idle || age.compareTo(CAUGHT_UP) < 0)
-                    .isEmpty()) {
+            if (!isCaughtUp(mirror)) {
                 return false;
             }
             endOtherAttempts(task, plan);
             ObjectNode planned = JsonNodeFactory.instance.objectNode().put("planned", true);
             var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
+            progress.countPromotion();
             mirror = new StreamInfo(StreamOpened.aroundPromotion(
                     opened,
                     account,
@@ -253,9 +248,14 @@ class FailbackTask implements DueHandler {
         return true;
     }
 
+    /** The lag cannot tell: it is 0 between two cuts, however long each takes. */
+    static boolean isCaughtUp(StreamInfo mirror) {
+        return mirror.failoverAge().filter(age -> age.compareTo(CAUGHT_UP) < 0).isPresent();
+    }
+
     /** 409 unless the live stream has taken over the name and all subjects. */
     static void requireReplaced(StreamInfo old, StreamInfo live) {
-        if (!old.isSuperseded() || !live.formerNames().contains(old.name())) {
+        if (!old.isSuperseded() || !live.formerNames().contains(old.firstName())) {
             throw conflict(live.name() + " is not a promoted failover mirror of " + old.name() + ".");
         }
         for (StreamInfo stream : List.of(old, live)) {

@@ -232,6 +232,24 @@ class FailoverTest {
                 .hasMessageContaining("Two regions");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 9})
+    void failingBackPausesTheWriterOnlyForAMirrorThatIsClose(int age) throws JsonProcessingException {
+        StreamInfo mirror = new StreamInfo(json("{'ts':'2030-01-01T00:00:0" + age
+                + "Z','mirror':{'lag':0},'failover':{'copied_at':'2030-01-01T00:00:00Z'}}"));
+        assertThat(FailbackTask.isCaughtUp(mirror)).isEqualTo(age == 1);
+    }
+
+    @Test
+    void eachAbortedPromotionDoublesTheWait() {
+        FailbackProgress progress = new FailbackProgress();
+        for (int seconds : List.of(30, 60, 120, 240, 480, 960, 1920, 3840, 3840)) {
+            progress.countPromotion();
+            assertThat(progress.waitAfterRefusal()).hasSeconds(seconds);
+            progress = FailbackProgress.decode(progress.encode());
+        }
+    }
+
     @Test
     void failingBackStopsForNewProtection() throws JsonProcessingException {
         FailbackTask.requireUnchanged(at(10), PLAN);
