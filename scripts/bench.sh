@@ -24,6 +24,12 @@ run_bench() {
     build_move_in
     set -- "$@" --move-in "$MOVE_IN_JAR"
   fi
+  if [ "$1" = edge ]; then
+    need_go
+    (cd "$ROOT/tests/e2e/clients/go" && "$GO" build -buildvcs=false -o "$ROOT/target/go-failover" ./failover)
+    set -- "$@" --go-worker "$ROOT/target/go-failover" \
+      --java-worker "$ROOT/local-stack/src/test/java/io/penstock/localstack/clients/Failover.java"
+  fi
   [ "$1" != mqtt ] || require mosquitto
   local classes=$jar tier=4
   # The optimising compiler would recompile the client during a measurement, on the cores that the brokers use.

@@ -37,6 +37,12 @@
       <version>${hdrhistogram.version}</version>
     </dependency>
     <dependency>
+      <!-- For the Java worker of the standby case. -->
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Only to compile against: scripts/bench.sh installs Kafka and puts it on the class path. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

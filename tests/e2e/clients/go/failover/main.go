@@ -1,4 +1,4 @@
-// An ordinary application that knows nothing of regions but their addresses. It prints a line for each event.
+// An ordinary application that knows nothing of regions but their addresses. It prints a line for each event. CREDS may be empty.
 //
 //	failover URLS CREDS jobs STREAM     publishes jobs and works them off
 //	failover URLS CREDS watch BUCKET    puts keys and watches them
@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -26,15 +27,20 @@ func must[T any](value T, err error) T {
 
 func main() {
 	ctx, name := context.Background(), os.Args[4]
-	conn := must(nats.Connect(os.Args[1], nats.UserCredentials(os.Args[2]), nats.DontRandomize()))
+	options := []nats.Option{nats.DontRandomize()}
+	if os.Args[2] != "" {
+		options = append(options, nats.UserCredentials(os.Args[2]))
+	}
+	conn := must(nats.Connect(os.Args[1], options...))
 	js := must(jetstream.New(conn))
 	switch os.Args[3] {
 	case "jobs":
 		subject := name + ".go"
 		consumer := must(js.CreateOrUpdateConsumer(ctx, name, jetstream.ConsumerConfig{Durable: "go", FilterSubject: subject}))
 		must(consumer.Consume(func(job jetstream.Msg) {
-			fmt.Println("got", string(job.Data()))
-			_ = job.Ack()
+			id := strings.TrimSpace(string(job.Data()))
+			fmt.Println("got", id)
+			go confirm(job, id)
 		}))
 		produce(func(id string) (uint64, error) {
 			ack, err := js.Publish(ctx, subject, []byte(id), jetstream.WithMsgID(id), jetstream.WithExpectStream(name))
@@ -53,6 +59,15 @@ func main() {
 			}
 		}
 		log.Fatal("the watcher ended")
+	}
+}
+
+// confirm acknowledges a job. If that fails, the job comes again.
+func confirm(job jetstream.Msg, id string) {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	if job.DoubleAck(ctx) == nil {
+		fmt.Println("done", id)
 	}
 }
 

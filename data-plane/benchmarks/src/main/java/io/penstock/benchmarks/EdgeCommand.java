@@ -6,6 +6,7 @@ import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.process.ServerProcess;
 import io.penstock.benchmarks.standby.StandbyRun;
+import io.penstock.benchmarks.standby.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +60,12 @@ final class EdgeCommand implements Callable<Integer> {
             description = "The last release's nats-server. With it, standby tries an upgrade instead.")
     private Path previous;
 
+    @Option(names = "--go-worker", description = "For standby: the program built from tests/e2e/clients/go/failover.")
+    private Path goWorker = Path.of("target/go-failover");
+
+    @Option(names = "--java-worker", description = "For standby: the source file of its Java twin.")
+    private Path javaWorker = Path.of("local-stack/src/test/java/io/penstock/localstack/clients/Failover.java");
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<String> cases = selection.of(List.of("throughput", "gateway", "idle", "standby"), name -> name);
@@ -84,7 +91,8 @@ final class EdgeCommand implements Callable<Integer> {
     private void standby() throws IOException, InterruptedException {
         Path ours = servers.executable(Side.OURS);
         for (int round = 0; round < (previous == null ? 1 : 2); round++) {
-            try (StandbyRun run = new StandbyRun(selection.seconds(60), selection.scaled(2_000))) {
+            try (StandbyRun run =
+                    new StandbyRun(selection.seconds(30), selection.scaled(2_000), new Workers(goWorker, javaWorker))) {
                 if (previous == null) {
                     run.measure(ours, selection.scaled(2_048), selection.scaled(500));
                 } else {

@@ -5,19 +5,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PublishOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Publishes jobs and works them off, as {@code go/failover} does. Arguments: URLs, credentials file, stream. */
+/** Publishes jobs and works them off, as {@code go/failover} does. Arguments: URLs, credentials file or "", stream. */
 public final class Failover {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private Failover() {}
+
+    private static void confirm(Message job, String id) {
+        try {
+            job.ackSync(Duration.ofSeconds(5));
+            System.out.println("done " + id);
+        } catch (TimeoutException | InterruptedException _) {
+            // The job comes again.
+        }
+    }
 
     public static void main(String[] args) throws Exception {
         String stream = args[2];
@@ -25,7 +36,7 @@ public final class Failover {
         Connection connection = Nats.connect(Options.builder()
                 .servers(args[0].split(","))
                 .noRandomize()
-                .authHandler(Nats.credentials(args[1]))
+                .authHandler(args[1].isEmpty() ? null : Nats.credentials(args[1]))
                 .connectionTimeout(Duration.ofSeconds(10))
                 .build());
         connection
@@ -35,8 +46,9 @@ public final class Failover {
                         .filterSubject(subject)
                         .build())
                 .consume(job -> {
-                    System.out.println("got " + new String(job.getData(), UTF_8));
-                    job.ack();
+                    String id = new String(job.getData(), UTF_8).strip();
+                    System.out.println("got " + id);
+                    Thread.startVirtualThread(() -> confirm(job, id));
                 });
         JetStream jetStream = connection.jetStream();
         for (int n = 1; ; LockSupport.parkNanos(INTERVAL.toNanos())) {

@@ -3,40 +3,25 @@ package io.penstock.benchmarks.standby;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Publishes numbered jobs with ids at a steady rate, and works them off from a push consumer. */
+/** Publishes numbered jobs with ids at a steady rate, to each of the {@link Workers} in turn. */
 final class Jobs {
     static final int BYTES = 1_024;
     private static final long TICK_NANOS = 10_000_000L;
 
-    private final Set<Long> stored = ConcurrentHashMap.newKeySet();
-    private final Set<Long> delivered = ConcurrentHashMap.newKeySet();
-    private final Set<Long> confirmed = ConcurrentHashMap.newKeySet();
-    private final AtomicLong repeated = new AtomicLong();
+    private final Set<String> stored = ConcurrentHashMap.newKeySet();
     private final AtomicLong storedAt = new AtomicLong(System.nanoTime());
     private final AtomicLong longestPause = new AtomicLong();
     private volatile ApiConnection connection;
     private Thread publisher;
 
-    /** Works on this connection from now on. */
-    void use(ApiConnection next) throws IOException {
-        next.listen("work", (status, reply, body) -> {
-            if (status == 0) {
-                long job = body.getLong();
-                delivered.add(job);
-                repeated.addAndGet(confirmed.contains(job) ? 1 : 0);
-                next.request(reply, new byte[0], (refusal, answer) -> {
-                    if (refusal == 0 && answer != null) {
-                        confirmed.add(job);
-                    }
-                });
-            }
-        });
+    /** Publishes on this connection from now on. */
+    void use(ApiConnection next) {
         connection = next;
     }
 
@@ -51,12 +36,13 @@ final class Jobs {
         });
     }
 
-    private void publish(long job) {
+    private void publish(long number) {
+        String job = Long.toString(number);
         try {
             connection.request(
-                    "s.job",
+                    "S." + Workers.NAMES.get(Math.floorMod(number, Workers.NAMES.size())),
                     "Nats-Msg-Id: " + job,
-                    ByteBuffer.allocate(BYTES).putLong(job).array(),
+                    (job + " ".repeat(BYTES - job.length())).getBytes(StandardCharsets.US_ASCII),
                     (status, answer) -> {
                         if (RequestLoad.problem(status, answer).isEmpty()) {
                             stored.add(job);
@@ -83,12 +69,7 @@ final class Jobs {
         return stored.size();
     }
 
-    long undelivered() {
-        return stored.stream().filter(job -> !delivered.contains(job)).count();
-    }
-
-    /** Deliveries of a job whose ack was confirmed. */
-    long repeated() {
-        return repeated.get();
+    long lost(Workers workers) {
+        return workers.undelivered(stored);
     }
 }

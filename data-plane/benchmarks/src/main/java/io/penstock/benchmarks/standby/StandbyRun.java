@@ -75,6 +75,7 @@ public final class StandbyRun implements AutoCloseable {
     private final Region east = new Region("east");
     private final Region west = new Region("west");
     private final Jobs jobs = new Jobs();
+    private final Workers workers;
     private final Duration period;
     private final int rate;
 
@@ -82,7 +83,8 @@ public final class StandbyRun implements AutoCloseable {
      * @param period of each measurement
      * @param rate jobs a second
      */
-    public StandbyRun(Duration period, int rate) throws IOException {
+    public StandbyRun(Duration period, int rate, Workers workers) throws IOException {
+        this.workers = workers;
         this.period = period;
         this.rate = rate;
     }
@@ -90,14 +92,17 @@ public final class StandbyRun implements AutoCloseable {
     /** Measures with a stream of a tenth of the size, and then of the whole. */
     public void measure(Path ours, int mib, int idleStandbys) throws IOException, InterruptedException {
         start(ours);
-        int twentieth = mib * ((1 << 20) / Jobs.BYTES) / 20;
-        fill(twentieth);
-        double alone = fill(twentieth);
+        int tenth = mib * ((1 << 20) / Jobs.BYTES) / 10;
+        fill("S.fill", tenth);
         mirror("S");
         awaitCut("S");
         steady("a tenth");
-        System.out.printf("origin's peak rate with a standby: %.2f of %,.0f msg/s%n", fill(twentieth) / alone, alone);
-        fill(17 * twentieth);
+        fill("S.fill", 8 * tenth);
+        awaitCut("S");
+        // Both servers have compiled their code by now.
+        west.require("STREAM.CREATE.ALONE", "{'name':'ALONE'}");
+        double alone = peak("without a standby", "ALONE", tenth);
+        System.out.printf("ratio of the peak rates: %.2f%n", peak("with a standby", "S.fill", tenth) / alone);
         awaitCut("S");
         steady(mib + " MiB");
         jobs.start(rate);
@@ -118,6 +123,9 @@ public final class StandbyRun implements AutoCloseable {
             region.start(ours);
             if (region == west) {
                 jobs.use(west.connection);
+                // The new process has another port.
+                workers.stop();
+                workers.start(west.server.url());
             }
             awaitRegions();
         }
@@ -130,10 +138,9 @@ public final class StandbyRun implements AutoCloseable {
         east.start(executable);
         west.start(executable);
         awaitRegions();
-        west.require("STREAM.CREATE.S", "{'name':'S','subjects':['s.>']}");
-        west.require(
-                "CONSUMER.CREATE.S.c",
-                "{'stream_name':'S','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':5000000000,'filter_subject':'s.job','deliver_subject':'work'}}");
+        west.require("STREAM.CREATE.S", "{'name':'S','subjects':['S.>']}");
+        workers.start(west.server.url());
+        awaitWorkers();
         jobs.use(west.connection);
     }
 
@@ -152,10 +159,19 @@ public final class StandbyRun implements AutoCloseable {
                 "{'name':'%1$s_M','mirror':{'name':'%1$s'},'metadata':{'penstock.failover':'true'}}".formatted(origin));
     }
 
-    private double fill(int messages) throws IOException, InterruptedException {
+    private double peak(String what, String subject, int messages) throws IOException, InterruptedException {
+        long cpu = west.server.cpuNanos();
+        double peak = fill(subject, messages);
+        System.out.printf(
+                "origin's peak rate %s: %,.0f msg/s, %.1f us of its CPU each%n",
+                what, peak, (west.server.cpuNanos() - cpu) / 1e3 / messages);
+        return peak;
+    }
+
+    private double fill(String subject, int messages) throws IOException, InterruptedException {
         byte[] body = new byte[Jobs.BYTES];
         return RequestLoad.untilRefused(
-                        IN_FLIGHT, messages, (_, _) -> new RequestLoad.Request(west.connection, "s.fill", body))
+                        IN_FLIGHT, messages, (_, _) -> new RequestLoad.Request(west.connection, subject, body))
                 .requireSuccess()
                 .rate();
     }
@@ -203,10 +219,24 @@ public final class StandbyRun implements AutoCloseable {
         east.require("STREAM.PROMOTE.S_M", "{'planned':true}");
         awaitJobs();
         jobs.stop();
-        await("every acknowledged job", () -> jobs.undelivered() == 0);
+        awaitWorkers();
         System.out.printf(
-                "planned promotion: publishes paused for %.2f s; all %,d jobs delivered, %d again after a confirmed ack%n",
-                jobs.takePauseSeconds(), jobs.stored(), jobs.repeated());
+                "planned promotion: publishes paused for %.2f s; %d of %,d jobs lost, %d repeated after %,d confirmed acks%n",
+                jobs.takePauseSeconds(), jobs.lost(workers), jobs.stored(), workers.repeated(), workers.confirmed());
+        workers.stop();
+    }
+
+    /** Waits until no job up to now can come again. The workers' own publishes move their floors past the last one. */
+    private void awaitWorkers() throws IOException, InterruptedException {
+        long last = west.api.require("STREAM.INFO.S", "").at("/state/last_seq").asLong();
+        for (String name : Workers.NAMES) {
+            await(
+                    "the " + name + " worker",
+                    () -> west.poll("CONSUMER.INFO.S." + name)
+                                    .at("/ack_floor/stream_seq")
+                                    .asLong()
+                            > last);
+        }
     }
 
     private void awaitJobs() throws IOException, InterruptedException {
@@ -236,8 +266,9 @@ public final class StandbyRun implements AutoCloseable {
         return east.link.carried() + west.link.carried();
     }
 
-    private static void await(String what, Condition condition) throws IOException, InterruptedException {
+    private void await(String what, Condition condition) throws IOException, InterruptedException {
         for (Instant end = Instant.now().plus(PATIENCE); !condition.holds(); LockSupport.parkNanos(POLL_NANOS)) {
+            workers.requireRunning();
             if (Instant.now().isAfter(end)) {
                 throw new IOException("waited in vain for " + what);
             }
@@ -246,6 +277,7 @@ public final class StandbyRun implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        workers.stop();
         for (Region region : List.of(east, west)) {
             region.stop();
             region.link.close();
