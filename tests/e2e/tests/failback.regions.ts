@@ -1,6 +1,6 @@
 import { seriousFindings } from '../support/axe.ts';
 import { nodesMayLog } from '../support/faults.ts';
-import { nats, store } from '../support/nats.ts';
+import { store } from '../support/nats.ts';
 import { addresses, region } from '../support/stack.ts';
 import { apiTenant, confirmByName, expect, type Tenant, test } from '../support/tenants.ts';
 
@@ -66,7 +66,6 @@ test('a promotion without its origin says how old its state is, and the lag foll
   region('start', 'east');
   for (const stream of STREAMS) await until(`/streams/${stream}`, { superseded_by: { stream: `${stream}_WEST` } });
   expect(await get(AUTOSCALED)).toMatchObject({ stream_name: 'QUEUE', lag_messages: '3' });
-  expect((await nats(urlOf('west'), who.creds, 'kv', 'del', 'settings', '--force')).output).toContain('failed over');
 });
 
 test('failing back is one action, and keeps what only the old origin has', async () => {

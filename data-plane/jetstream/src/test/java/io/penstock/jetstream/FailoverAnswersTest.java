@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients are told after an unplanned promotion. */
 class FailoverAnswersTest extends TestingFailover {
@@ -29,6 +31,7 @@ class FailoverAnswersTest extends TestingFailover {
 
         westRegion.start();
         List<Message> pushed = west.subscribe("to");
+        assertThat(west.request("s.a", "2").status()).startsWith("503");
         publish(west, 2, 2);
         settle();
         assertThat(east.messages("M")).isEqualTo(2);
@@ -45,14 +48,17 @@ class FailoverAnswersTest extends TestingFailover {
 
         regions.cut(eastRegion);
         westRegion.restart();
-        assertThat(west.client.hasInterest("ALONE")).isTrue();
-        assertThat(west.client.hasInterest("s.a")).isFalse();
-        regions.run(4 * SECOND);
-        publish(west, 2, 2);
+        List<Message> alone = west.send("ALONE", "");
+        List<Message> held = west.send("s.a", "2");
+        regions.run(3 * SECOND);
+        assertThat(alone).hasSize(1);
+        assertThat(held).isEmpty();
+        regions.run(SECOND);
+        assertThat(held.getFirst().payload()).contains("\"seq\":2");
     }
 
     @Test
-    void theGapCoversTheSilenceAndTheAnswerSaysHowOldTheStateIs() {
+    void theGapIsBeyondAnyOriginAndTheAnswerSaysHowOldTheStateIs() {
         mirrored("S", "");
         publish(west, 1, 1);
         settle();
@@ -65,14 +71,13 @@ class FailoverAnswersTest extends TestingFailover {
         assertThat(Duration.between(stateAt, Instant.parse(answer.get("ts").asText()))
                         .toSeconds())
                 .isBetween(100L, 104L);
-        assertThat(east.json("s.a", "x").get("seq").asLong()).isBetween(100_000_000L, 110_000_000L);
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_000_000_002L);
     }
 
     @Test
     void aGapLeavesSequencesThatJavaScriptCanCount() {
-        assertThat(SkippedSequences.after(0, 0, Long.MAX_VALUE).last()).isEqualTo(1_000_000_000_000L);
         long high = (1L << 53) - 1_001;
-        assertThat(SkippedSequences.after(high, high, 60).last()).isEqualTo(high + 500);
+        assertThat(SkippedSequences.after(high, high, false).last()).isEqualTo(high + 500);
     }
 
     @Test
@@ -97,12 +102,16 @@ class FailoverAnswersTest extends TestingFailover {
     }
 
     @Test
-    void deletingABucketByItsFormerNameIsRefusedWithTheWayToDoIt() {
+    void deletingABucketByItsFormerNameDeletesOnlyTheOldOrigin() {
         mirrored("KV_b", "");
         east.ok("STREAM.PROMOTE.M", "");
-        assertThat(description(north.api("STREAM.DELETE.KV_b", ""))).contains("has failed over to stream M");
+        north.ok("STREAM.DELETE.KV_b", "");
+        for (var client : List.of(east, north, west)) {
+            assertThat(description(client.api("STREAM.DELETE.KV_b", ""))).isEqualTo("stream not found");
+        }
+        publish(west, 1, 1);
+        assertThat(east.messages("M")).isEqualTo(1);
 
-        assertThat(description(north.api("west", "STREAM.DELETE.KV_b", ""))).isEmpty();
         north.ok("STREAM.DELETE.M", "");
         assertThat(description(north.api("STREAM.INFO.KV_b", ""))).isEqualTo("stream not found");
     }
@@ -133,8 +142,9 @@ class FailoverAnswersTest extends TestingFailover {
         westRegion.start();
         regions.run(20 * SECOND);
         westRegion.listening = true;
+        List<Message> answers = west.send("s.a", "");
         regions.run(SECOND);
-        assertThat(west.client.hasInterest("s.a")).isFalse();
+        assertThat(answers).isEmpty();
     }
 
     @Test
@@ -144,17 +154,71 @@ class FailoverAnswersTest extends TestingFailover {
         settle();
         regions.cut(eastRegion);
         westRegion.restart();
-        assertThat(west.client.hasInterest("s.a")).isTrue();
+        List<Message> answers = west.send("s.a", "");
+        regions.run(SECOND / 10);
+        assertThat(answers).hasSize(1);
     }
 
     @Test
-    void theGapLastsABusyOriginADay() {
-        mirrored("S", "");
-        for (int second = 0; second < 60; second++) {
-            IntStream.range(0, 200).forEach(_ -> west.client.publish("s.a", null, new byte[0], new byte[0]));
-            regions.run(SECOND);
-        }
+    void aMirrorCanAskForAShortGap() {
+        west.stream("S", "'subjects':['s.>']");
+        east.stream("M", "'mirror':{'name':'S'},'metadata':{'penstock.failover':'true','penstock.short_gap':'true'}");
+        settle();
         failOver();
-        assertThat(east.json("s.a", "x").get("seq").asLong()).isBetween(200 * 86_400L, 400 * 86_400L);
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_001);
+    }
+
+    @Test
+    void aReplacedOriginAcknowledgesNothingOnceItsLinkIsUp() {
+        mirrored("S", "");
+        failOver();
+        publish(west, 1, 1);
+        regions.gateways.heal();
+        assertThat(west.request("s.a", "2").status()).startsWith("503");
+        publish(west, 2, 2);
+        assertThat(payloads(westRegion, "S")).containsExactly("1");
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOriginThatWasNotReplacedStoresAllThatWaitedForTheCheck(boolean standbySilent) {
+        mirrored("S", "");
+        regions.cut(eastRegion);
+        publish(west, 1, 1);
+        regions.gateways.systemSilent = standbySilent;
+        regions.gateways.heal();
+        regions.run(1);
+        west.client.publish("s.a", null, new byte[0], new byte[] {'2'});
+        List<Message> answers = west.send("s.a", "3");
+        regions.run(1);
+        assertThat(answers).isEmpty();
+        assertThat(west.client.hasInterest("$JS.API.DIRECT.GET.S")).isTrue();
+
+        regions.run(standbySilent ? 4 * SECOND : SECOND / 10);
+        assertThat(answers).hasSize(1);
+        assertThat(payloads(westRegion, "S")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void ofTwoMirrorsPromotedApartTheFirstByNameRemains() {
+        mirrored("S", "");
+        west.consumer("S", "c", "");
+        north.stream("N", mirrorOf("S"));
+        settle();
+        regions.cut(eastRegion);
+        failOver();
+        north.ok("STREAM.PROMOTE.N", "");
+        publish(north, 1, 1);
+        regions.heal();
+
+        for (var client : List.of(east, north, west)) {
+            publish(client, 2, 2);
+            assertThat(work(client, "S.c", 9)).containsExactly("2");
+        }
+        assertThat(payloads(eastRegion, "M")).hasSize(3);
+        assertThat(payloads(regions.get(1), "N")).containsExactly("1");
+        assertThat(north.info("N").at("/superseded_by/stream").asText()).isEqualTo("M");
+        assertThat(east.info("M").has("conflicts")).isFalse();
     }
 }

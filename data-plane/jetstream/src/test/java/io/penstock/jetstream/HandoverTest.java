@@ -162,7 +162,18 @@ class HandoverTest extends TestingFailover {
     }
 
     @Test
-    void anOriginWhoseStandbyIsLostAfterTheDecisionWaitsUntilItIsPromotedItself() {
+    void ifBothSidesArePromotedTheMirrorRemainsAndTheOriginKeepsItsMessages() {
+        loseStandbyAfterDecision();
+        west.ok("STREAM.PROMOTE.S", "");
+        east.ok("STREAM.PROMOTE.M", "");
+        publish(west, 1, 1);
+        regions.heal();
+        publish(west, 2, 2);
+        assertThat(payloads(westRegion, "S")).containsExactly("1");
+        assertThat(payloads(eastRegion, "M")).containsExactly("2");
+    }
+
+    private void loseStandbyAfterDecision() {
         mirrored("S", "");
         List<Message> answer = east.send("$JS.API.STREAM.PROMOTE.M", PLANNED);
         while (answer.isEmpty()
@@ -179,6 +190,11 @@ class HandoverTest extends TestingFailover {
         regions.cut(eastRegion);
         regions.run(600 * SECOND);
         assertThat(answer.getFirst().payload()).contains("19031");
+    }
+
+    @Test
+    void anOriginWhoseStandbyIsLostAfterTheDecisionWaitsUntilItIsPromotedItself() {
+        loseStandbyAfterDecision();
         assertThat(west.client.hasInterest("s.a")).isFalse();
         assertThat(error(west.api("STREAM.PURGE.S", ""))).isEqualTo(10008);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -162,7 +163,7 @@ class ResendSimulationTest {
         }
         var hosts = cluster.members.get(remoteLeader()).host.hosts();
         var remote = hosts.accounts().get("A").remoteToChange();
-        remote.await("west", "S");
+        remote.await("west", "S", Standing.Doubt.STARTED);
         Runnable changed = () -> hosts.withAccount("A")
                 .forEach(host -> host.execute(() -> host.account("A").streams().regionsChanged()));
         changed.run();

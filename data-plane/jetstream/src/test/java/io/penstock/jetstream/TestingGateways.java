@@ -51,6 +51,9 @@ final class TestingGateways {
     /** The payloads of account A that went from one region to another. */
     long carriedBytes;
 
+    /** Told when gateways come up. */
+    final List<Runnable> listeners = new ArrayList<>();
+
     private final GroupLoop loop;
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
@@ -70,6 +73,7 @@ final class TestingGateways {
     void heal() {
         silent.clear();
         changing(cut::clear);
+        listeners.forEach(Runnable::run);
     }
 
     boolean connected(String one, String other) {

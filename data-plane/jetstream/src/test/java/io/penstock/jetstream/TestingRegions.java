@@ -148,6 +148,11 @@ final class TestingRegions {
         }
 
         @Override
+        public void addListener(Runnable listener) {
+            gateways.listeners.add(listener);
+        }
+
+        @Override
         public InetSocketAddress address() {
             return listening ? InetSocketAddress.createUnresolved(name, 7222) : null;
         }

@@ -15,12 +15,11 @@ import java.util.function.Predicate;
 
 /** Which promoted stream of an account, in any region, answers to which name. The control loop writes; any thread reads. */
 public final class FormerNames {
-    /** Stands for this node's region. It sorts first, so a local stream wins a tie. */
+    /** Stands for this node's region. It sorts first, so a local stream wins against one of the same name. */
     public static final String HERE = "";
 
-    private static final Comparator<RemoteStream> LATEST_FIRST = Comparator.<RemoteStream>comparingInt(
-                    stream -> -Promotion.of(stream.config()).count())
-            .thenComparing(RemoteStream::region);
+    private static final Comparator<RemoteStream> LATEST_FIRST =
+            Comparator.comparing(RemoteStream::config, Promotion.WINNER_FIRST).thenComparing(RemoteStream::region);
 
     private final Map<String, List<RemoteStream>> byName = new ConcurrentHashMap<>();
 
@@ -60,8 +59,12 @@ public final class FormerNames {
         return holder == null ? name : holder.name();
     }
 
-    /** Whether clients that name this stream reach another. */
+    /** Whether another stream has taken its name, or the name that it had taken over. */
     public boolean isTaken(StreamConfig stream) {
+        StreamConfig first = holder(Failover.firstName(stream));
+        if (first != null && !first.name().equals(stream.name()) && Promotion.outranks(first, stream)) {
+            return true;
+        }
         StreamConfig holder = holder(stream.name());
         return holder != null
                 && !holder.name().equals(stream.name())

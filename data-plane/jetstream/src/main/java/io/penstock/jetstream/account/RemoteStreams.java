@@ -50,8 +50,8 @@ public final class RemoteStreams {
     /** Promoted streams, and claims of promotions, by {@link Promotion#root}. */
     private final Map<String, List<RemoteStream>> promoted = new HashMap<>();
 
-    /** By region that this process has not heard yet: the streams that had a mirror there. */
-    private final Map<String, Set<String>> awaited = new HashMap<>();
+    /** By region whose news this node waits for: the streams that had a standby there. */
+    private final Map<String, Map<String, Standing.Doubt>> awaited = new HashMap<>();
     /** Of the streams led here, those that are not clear. */
     private final Map<String, Standing> standings = new HashMap<>();
 
@@ -108,8 +108,8 @@ public final class RemoteStreams {
     }
 
     /** Keeps a stream from serving until {@link #stopAwaiting}, because its mirror in that region may have been promoted. */
-    public synchronized void await(String region, String origin) {
-        awaited.computeIfAbsent(region, _ -> new HashSet<>()).add(origin);
+    public synchronized void await(String region, String origin, Standing.Doubt why) {
+        awaited.computeIfAbsent(region, _ -> new HashMap<>()).putIfAbsent(origin, why);
     }
 
     public synchronized void stopAwaiting(String region) {
@@ -182,7 +182,7 @@ public final class RemoteStreams {
         return regions.values().stream()
                 .map(streams -> streams.overlapping(subject, ""))
                 .filter(Objects::nonNull)
-                .max(Comparator.comparingInt(config -> Promotion.of(config).count()))
+                .min(Promotion.WINNER_FIRST)
                 .orElse(null);
     }
 
@@ -209,15 +209,14 @@ public final class RemoteStreams {
     // --- streams of this region -----------------------------------------------------------------------------------
 
     public Standing standing(StreamConfig local) {
-        return this == NONE ? new Standing(local.subjects(), List.of(), null, false) : compare(local);
+        return this == NONE ? new Standing(local.subjects(), List.of(), null, Standing.Doubt.NONE) : compare(local);
     }
 
     private synchronized Standing compare(StreamConfig local) {
         Promotion own = Promotion.of(local);
         RemoteStream successor = promoted.getOrDefault(own.root(), List.of()).stream()
-                .filter(other -> Promotion.of(other.config()).supersedes(own))
-                .max(Comparator.comparingInt(
-                        other -> Promotion.of(other.config()).count()))
+                .filter(other -> Promotion.outranks(other.config(), local))
+                .min(Comparator.comparing(RemoteStream::config, Promotion.WINNER_FIRST))
                 .orElse(null);
         Successor decided = Successor.of(local);
         if (decided != null && !formerNames.isTaken(local)) {
@@ -231,23 +230,24 @@ public final class RemoteStreams {
             }
             for (String subject : kept) {
                 StreamConfig other = rival(streams, local, subject);
-                if (other != null && !other.name().equals(local.name())) {
+                if (other != null && !other.name().equals(local.name()) && !Promotion.outranks(local, other)) {
                     conflicts.add(new Standing.Conflict(region, other.name(), Standing.Kind.SUBJECTS));
                 }
             }
         });
-        boolean inDoubt = successor == null && isInDoubt(local);
         return new Standing(
-                inDoubt ? List.of() : kept,
+                kept,
                 List.copyOf(conflicts),
                 kept.size() < local.subjects().size() || Standing.takesName(successor, local) ? successor : null,
-                inDoubt);
+                successor == null && local.mirror() == null ? doubt(local) : Standing.Doubt.NONE);
     }
 
-    private boolean isInDoubt(StreamConfig local) {
-        return local.mirror() == null
-                && awaited.values().stream()
-                        .anyMatch(origins -> Failover.names(local).stream().anyMatch(origins::contains));
+    private Standing.Doubt doubt(StreamConfig local) {
+        return awaited.values().stream()
+                .flatMap(origins -> Failover.names(local).stream().map(origins::get))
+                .filter(Objects::nonNull)
+                .max(Comparator.naturalOrder())
+                .orElse(Standing.Doubt.NONE);
     }
 
     /** A subject that the successor takes only in part stays, and is a conflict. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
@@ -11,9 +12,17 @@ import java.util.Locale;
  *
  * @param subjects those of its subjects that no promoted mirror has taken over
  * @param successor the promoted mirror that supersedes it, or null
- * @param inDoubt whether this node has just started, and has yet to hear whether a mirror was promoted meanwhile
  */
-public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteStream successor, boolean inDoubt) {
+public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteStream successor, Doubt doubt) {
+    /** Why this node has yet to hear whether a standby of the stream was promoted. Publishes wait meanwhile. */
+    public enum Doubt {
+        NONE,
+        /** The standby's region is reachable again. Reads go on. */
+        RECONNECTED,
+        /** This node has just started. */
+        STARTED
+    }
+
     /** What two streams have in common. */
     public enum Kind {
         NAME,
@@ -27,7 +36,12 @@ public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteSt
     public static boolean takesName(RemoteStream successor, StreamConfig local) {
         return successor != null
                 && local.mirror() == null
-                && Failover.formerNames(successor.config()).contains(local.name());
+                && (Failover.formerNames(successor.config()).contains(local.name())
+                        || Promotion.shareName(successor.config(), local));
+    }
+
+    public boolean inDoubt() {
+        return doubt != Doubt.NONE;
     }
 
     public boolean sharesName() {

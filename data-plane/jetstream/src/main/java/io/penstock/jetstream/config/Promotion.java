@@ -1,8 +1,10 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,10 @@ public record Promotion(String root, int count, List<String> formerNames) {
     public static final int MAX_FORMER_NAMES = 8;
 
     public static final String KEY = "penstock.promotion";
+
+    /** Orders the streams of one line. The names decide between mirrors that were promoted on two sides of a partition. */
+    public static final Comparator<StreamConfig> WINNER_FIRST =
+            Comparator.<StreamConfig>comparingInt(config -> -of(config).count).thenComparing(StreamConfig::name);
 
     private static final Pattern FORM = Pattern.compile("([^/]+)/([1-9][0-9]{0,8})");
 
@@ -58,6 +64,18 @@ public record Promotion(String root, int count, List<String> formerNames) {
 
     public boolean supersedes(Promotion other) {
         return root.equals(other.root) && count > other.count;
+    }
+
+    /** As {@link #supersedes}, but one of two failover mirrors with the same count wins too. */
+    public static boolean outranks(StreamConfig one, StreamConfig other) {
+        return of(one).supersedes(of(other)) || (shareName(one, other) && WINNER_FIRST.compare(one, other) < 0);
+    }
+
+    /** Whether both are promoted failover mirrors that have taken over the same first name. */
+    public static boolean shareName(StreamConfig one, StreamConfig other) {
+        return StreamRole.of(one).isPromoted()
+                && StreamRole.of(other).isPromoted()
+                && Failover.firstName(one).equals(Failover.firstName(other));
     }
 
     /** The configuration with this promotion, whichever one it had. */

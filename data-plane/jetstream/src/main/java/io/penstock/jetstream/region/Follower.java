@@ -1,6 +1,7 @@
 package io.penstock.jetstream.region;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.loop.Slices;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ final class Follower {
 
     /** Silence is counted in ticks, so that a pause of this process does not count. */
     private static final int MAX_SILENT_TICKS = 16;
-    /** After a start, origins wait at most 15 s for a region that is heard but cannot be read. */
+    /** Origins wait at most 15 s for a region that is heard but cannot be read. */
     private static final int MAX_AWAITED_TICKS = 60;
 
     private final String region;
@@ -40,7 +41,13 @@ final class Follower {
     private final List<Runnable> served = new ArrayList<>();
     private boolean reading;
     private boolean connected;
-    private long ticks;
+
+    /** How much longer the origins of the region's standbys wait for its log; 0 while they do not wait. */
+    private int awaitedTicks;
+
+    /** Whether the last page was asked for after the region last became reachable. */
+    private boolean askedSinceReturn;
+
     private int silentTicks;
     private boolean inSync;
     private boolean readSinceStart;
@@ -81,6 +88,25 @@ final class Follower {
         return readSinceStart;
     }
 
+    /** Takes the entries from before this node's start. */
+    void restore(List<Change> entries) {
+        entries.forEach(copy::apply);
+        await(Standing.Doubt.STARTED);
+    }
+
+    private void await(Standing.Doubt why) {
+        askedSinceReturn = false;
+        if (awaitedTicks == 0) {
+            awaitedTicks = MAX_AWAITED_TICKS;
+            copy.await(why);
+        }
+    }
+
+    private void stopAwaiting() {
+        awaitedTicks = 0;
+        copy.stopAwaiting();
+    }
+
     void connected(boolean now) {
         silentTicks = now && !connected ? 0 : silentTicks;
         connected = now;
@@ -89,8 +115,8 @@ final class Follower {
 
     void tick() {
         silentTicks = Math.min(MAX_SILENT_TICKS, silentTicks + 1);
-        if (++ticks == MAX_AWAITED_TICKS || isSilent()) {
-            copy.stopAwaiting();
+        if (awaitedTicks > 0 && (--awaitedTicks == 0 || isSilent())) {
+            stopAwaiting();
         }
         review();
     }
@@ -109,6 +135,8 @@ final class Follower {
             inSync = false;
             // A promotion that was cut short must not keep its origin from taking publishes.
             read = copy.dropClaims() ? ChangeLog.Position.NONE : read;
+        } else if (reachable && !was) {
+            await(Standing.Doubt.RECONNECTED);
         }
         readOn();
     }
@@ -139,7 +167,7 @@ final class Follower {
 
     private void readOn() {
         boolean behind = head.epoch() != read.epoch() || head.sequence() > read.sequence();
-        if (!reading && (!waiting.isEmpty() || (reachable && (behind || !inSync)))) {
+        if (!reading && (!waiting.isEmpty() || (reachable && (behind || !inSync || !askedSinceReturn)))) {
             served.addAll(waiting);
             waiting.clear();
             readPage();
@@ -148,6 +176,7 @@ final class Follower {
 
     private void readPage() {
         reading = true;
+        askedSinceReturn = true;
         rpc.ask(region, Announcer.READ, read, ChangeLog.Page.class, READ_NANOS, page -> {
             if (page == null) {
                 inSync = false;
@@ -183,7 +212,9 @@ final class Follower {
             }
             inSync = reachable;
             readSinceStart = true;
-            copy.stopAwaiting();
+            if (askedSinceReturn) {
+                stopAwaiting();
+            }
             head = head.epoch() == read.epoch() ? head : read;
             finish(true);
         });
@@ -203,6 +234,6 @@ final class Follower {
     void forget() {
         read = ChangeLog.Position.NONE;
         copy.keys().forEach(key -> copy.apply(key.removed()));
-        copy.stopAwaiting();
+        stopAwaiting();
     }
 }

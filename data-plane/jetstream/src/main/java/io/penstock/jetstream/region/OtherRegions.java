@@ -54,7 +54,7 @@ final class OtherRegions {
     void start(Map<String, List<Change>> saved) {
         saved.forEach((region, entries) -> {
             if (!region.equals(control.options().region())) {
-                entries.forEach(follower(region).copy()::restore);
+                follower(region).restore(entries);
             }
         });
         rpc.listen(Announcer.HEAD, Announcer.Head.class, (head, _) -> {
@@ -75,7 +75,8 @@ final class OtherRegions {
                 region, _ -> new Follower(region, new RegionCopy(region, hosts, own), rpc, control.loop()));
     }
 
-    private void look() {
+    /** Follows the state of the gateways. */
+    void look() {
         Map<String, Boolean> gateways = view.others();
         gateways.keySet().forEach(this::follower);
         followers.forEach((region, follower) -> follower.connected(gateways.getOrDefault(region, false)));

@@ -14,7 +14,6 @@ import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.host.StreamCatalog;
-import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
@@ -90,9 +89,6 @@ final class RegionCatalog implements StreamCatalog {
         String name = Subjects.toUtf8(token);
         boolean here = own.get(call.account().name(), name) != null;
         boolean plain = tokens.length == 5;
-        if (plain && whole && verb.equals("DELETE") && !call.trusted()) {
-            checkBucketDeletion(call.account(), name);
-        }
         if (plain && !here && (verb.equals("CREATE") || verb.equals("RESTORE"))) {
             return begin(call, type, pending -> changes.create(pending, name, verb.equals("RESTORE")));
         }
@@ -103,16 +99,6 @@ final class RegionCatalog implements StreamCatalog {
             return begin(call, type, pending -> changes.promote(pending, name));
         }
         return !here && whole && begin(call, type, pending -> find(pending, name, verb.equals("PROMOTE")));
-    }
-
-    /** A deletion never follows a former name, so a client would be told that a bucket is gone while it lives on. */
-    private static void checkBucketDeletion(HostedAccount account, String name) {
-        StreamConfig holder = account.context().remote().formerNames().holder(name);
-        if (holder != null && !holder.name().equals(name) && Failover.isBucket(holder)) {
-            throw JsError.STREAM_DELETE.raise("the bucket has failed over to stream " + holder.name()
-                    + ": to delete the bucket, delete " + name + " with the API prefix $JS.region-<name>.API, and then "
-                    + holder.name());
-        }
     }
 
     private boolean begin(ApiCall call, String type, Consumer<PendingCall> first) {

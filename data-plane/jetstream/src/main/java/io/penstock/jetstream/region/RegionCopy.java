@@ -2,13 +2,13 @@ package io.penstock.jetstream.region;
 
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
-import io.penstock.protocol.jetstream.StreamSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,11 +33,13 @@ final class RegionCopy {
     /** Accounts whose streams in this node's region may be affected by the changes since the last {@link #flush}. */
     private final Set<String> affected = new TreeSet<>();
 
-    /** Accounts with streams that wait for the first news of this region. */
+    /** Accounts with streams that wait for news of this region. */
     private final Set<String> awaiting = new HashSet<>();
 
     /** The streams that have a {@link Successor}. */
     private final Map<Change.Key, Change> handedOver = new LinkedHashMap<>();
+
+    private final Set<Change.Key> standbys = new HashSet<>();
 
     private boolean unsaved;
 
@@ -64,6 +66,11 @@ final class RegionCopy {
         if (change.kind() == Change.Kind.STREAM) {
             handedOver.compute(
                     change.key(), (_, _) -> change.removes() || Successor.of(change.config()) == null ? null : change);
+            if (!change.removes() && StreamRole.of(change.config()).isStandby()) {
+                standbys.add(change.key());
+            } else {
+                standbys.remove(change.key());
+            }
         }
         unsaved |= change.kind() == Change.Kind.STREAM;
         if (affects(change.account(), old) || affects(change.account(), change.config())) {
@@ -71,17 +78,18 @@ final class RegionCopy {
         }
     }
 
-    /** Takes an entry from before this node's start. A standby among them may have been promoted since. */
-    void restore(Change change) {
-        apply(change);
-        StreamSource origin = change.config() == null ? null : change.config().mirror();
-        if (origin != null && StreamRole.of(change.config()).isStandby()) {
-            hosts.accounts().get(change.account()).remoteToChange().await(region, origin.name());
-            awaiting.add(change.account());
+    /** Stops the origins of the region's standbys, which may have been promoted while this node did not hear it. */
+    void await(Standing.Doubt why) {
+        for (Change.Key standby : standbys) {
+            String origin = entries.get(standby).config().mirror().name();
+            hosts.accounts().get(standby.account()).remoteToChange().await(region, origin, why);
+            awaiting.add(standby.account());
         }
+        affected.addAll(awaiting);
+        flush();
     }
 
-    /** Lets the origins of the restored standbys serve, unless they are superseded. */
+    /** Lets those origins serve, unless they are superseded. */
     void stopAwaiting() {
         awaiting.forEach(
                 account -> hosts.accounts().get(account).remoteToChange().stopAwaiting(region));

@@ -66,9 +66,16 @@ public final class RegionNode {
         hosts.watchAccess(this::accessChanged);
         rpc.serve(RegionChanges.LOAD, String.class, this::load);
         others.start(saved);
+        settings.view().addListener(() -> control.execute(this::gatewaysChanged));
         saved = Map.of();
         announcer.start();
         tick();
+    }
+
+    private void gatewaysChanged() {
+        if (!stopped) {
+            others.look();
+        }
     }
 
     private void accessChanged(HostedAccount account) {

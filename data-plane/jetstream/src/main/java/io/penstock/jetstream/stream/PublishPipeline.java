@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.group.Waiter;
@@ -21,7 +22,9 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.schedule.TimeZones;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -51,8 +54,13 @@ final class PublishPipeline {
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
 
-    /** The subjects that a promoted mirror has left to a stream with a gate or a successor; null while none supersedes it. */
+    /** The subjects that a promoted mirror has left to the stream; null while all that arrives may be stored. */
     private List<String> remainingSubjects;
+
+    /** What waits for news of a standby's region, within the ingest bound; null unless the stream is in doubt. */
+    private List<Runnable> held;
+
+    private boolean closed;
 
     PublishPipeline(StreamWriter writer, Ownership ownership) {
         this.writer = writer;
@@ -115,7 +123,7 @@ final class PublishPipeline {
             command.resumeAt(stage.next());
             progress = switch (stage) {
                 case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
-                case SCHEMA -> gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
+                case SCHEMA -> held == null ? checkSchema(command) : hold(command);
                 case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
                 case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
                 case STORE -> isSuperseded(command) ? miss(command) : store(command);
@@ -143,6 +151,24 @@ final class PublishPipeline {
         }
         tookDirectPublish = true;
         return arrival == null ? Progress.PASS : arrival.admit(command);
+    }
+
+    private Progress checkSchema(PublishCommand command) {
+        return gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
+    }
+
+    private Progress hold(PublishCommand command) {
+        command.resumeAt(Stage.SCHEMA);
+        held.add(command);
+        return Progress.WAIT;
+    }
+
+    private void releaseHeld() {
+        List<Runnable> released = held;
+        held = null;
+        if (released != null) {
+            released.forEach(Runnable::run);
+        }
     }
 
     private Progress preview(PublishCommand command) {
@@ -216,6 +242,8 @@ final class PublishPipeline {
 
     /** Call once the stream has left this leader. Publishes that are held or wait for a check are forwarded or given up. */
     void close() {
+        closed = true;
+        releaseHeld();
         if (gate != null) {
             gate.close();
         }
@@ -323,11 +351,17 @@ final class PublishPipeline {
     }
 
     void regionsChanged() {
-        remainingSubjects = null;
-        if (gate != null || Successor.of(writer.machine().config()) != null) {
-            Standing standing =
-                    writer.account().remote().standing(writer.machine().config());
-            remainingSubjects = standing.successor() == null ? null : standing.subjects();
+        StreamConfig config = writer.machine().config();
+        RemoteStreams remote = writer.account().remote();
+        Standing standing = remote.standing(config);
+        boolean tooLate = gate != null
+                || Successor.of(config) != null
+                || remote.formerNames().isTaken(config);
+        remainingSubjects = tooLate && standing.successor() != null ? standing.subjects() : null;
+        if (closed || !standing.inDoubt()) {
+            releaseHeld();
+        } else if (held == null) {
+            held = new ArrayList<>();
         }
     }
 
@@ -391,7 +425,9 @@ final class PublishPipeline {
     }
 
     private void afterArrived(Runnable action) {
-        if (gate == null) {
+        if (held != null && !held.isEmpty()) {
+            held.add(() -> afterArrived(action));
+        } else if (gate == null) {
             afterChecked(action);
         } else {
             gate.afterHeld(() -> afterChecked(action));

@@ -209,6 +209,7 @@ public final class StreamLeader implements StreamEvents {
             return;
         }
         serving = true;
+        publishes.regionsChanged();
         subscriptions.all(machine.config());
         consumers.start();
         cleanup.start();
@@ -358,11 +359,7 @@ public final class StreamLeader implements StreamEvents {
         ownership.overlap();
     }
 
-    /**
-     * Another group has the stream: only publishes are heard here any more, for it.
-     *
-     * @param subjects what the stream takes by now
-     */
+    /** Another group has the stream, which by now takes {@code subjects}. Only publishes are still heard here, for it. */
     public void leave(Forwarder to, List<String> subjects) {
         release("Leadership Change");
         subscriptions.onlyPublishes(account.remote()

@@ -72,7 +72,7 @@ public final class StreamSubscriptions {
      * MSG.NEXT}, so with a wildcard there a stream that shares its name gets no requests from other regions.
      */
     static List<String> directGets(AccountContext account, StreamConfig config, Standing standing) {
-        if (standing.inDoubt()) {
+        if (standing.doubt() == Standing.Doubt.STARTED) {
             return List.of();
         }
         String prefix = "$JS.API.DIRECT." + (standing.sharesName() ? "*." : "GET.");
@@ -92,7 +92,7 @@ public final class StreamSubscriptions {
     void all(StreamConfig config) {
         name = config.name();
         Standing standing = account.remote().lead(config);
-        if (standing.inDoubt()) {
+        if (standing.doubt() == Standing.Doubt.STARTED) {
             // The clients' nodes keep a request that is not admitted, and send it again.
             numbered.stop();
         } else {
