@@ -58,7 +58,7 @@ class FailoverAnswersTest extends TestingFailover {
     }
 
     @Test
-    void theGapIsBeyondAnyOriginAndTheAnswerSaysHowOldTheStateIs() {
+    void theGapCoversTheSilenceAndTheAnswerSaysHowOldTheStateIs() {
         mirrored("S", "");
         publish(west, 1, 1);
         settle();
@@ -71,13 +71,13 @@ class FailoverAnswersTest extends TestingFailover {
         assertThat(Duration.between(stateAt, Instant.parse(answer.get("ts").asText()))
                         .toSeconds())
                 .isBetween(100L, 104L);
-        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_000_000_002L);
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isBetween(100_000_000L, 110_000_000L);
     }
 
     @Test
     void aGapLeavesSequencesThatJavaScriptCanCount() {
         long high = (1L << 53) - 1_001;
-        assertThat(SkippedSequences.after(high, high, false).last()).isEqualTo(high + 500);
+        assertThat(SkippedSequences.after(high, high, 60).last()).isEqualTo(high + 500);
     }
 
     @Test
@@ -160,12 +160,23 @@ class FailoverAnswersTest extends TestingFailover {
     }
 
     @Test
-    void aMirrorCanAskForAShortGap() {
+    void theGapLastsABusyOriginADay() {
+        mirrored("S", "");
+        for (int second = 0; second < 60; second++) {
+            IntStream.range(0, 200).forEach(_ -> west.client.publish("s.a", null, new byte[0], new byte[0]));
+            regions.run(SECOND);
+        }
+        failOver();
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isBetween(200 * 86_400L, 400 * 86_400L);
+    }
+
+    @Test
+    void aMirrorCanAskForALongGap() {
         west.stream("S", "'subjects':['s.>']");
-        east.stream("M", "'mirror':{'name':'S'},'metadata':{'penstock.failover':'true','penstock.short_gap':'true'}");
+        east.stream("M", "'mirror':{'name':'S'},'metadata':{'penstock.failover':'true','penstock.long_gap':'true'}");
         settle();
         failOver();
-        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_001);
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_000_000_001L);
     }
 
     @Test

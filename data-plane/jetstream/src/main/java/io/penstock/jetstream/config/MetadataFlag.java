@@ -14,8 +14,8 @@ public enum MetadataFlag {
     LEADER_READS("penstock.leader_reads"),
     /** The mirror copies its origin's consumers, and takes over its name when it is promoted. */
     FAILOVER(Failover.KEY),
-    /** An unplanned promotion of the mirror skips only a million sequences. */
-    SHORT_GAP("penstock.short_gap"),
+    /** An unplanned promotion of the mirror skips as many sequences as it may. */
+    LONG_GAP("penstock.long_gap"),
     /** Clients cannot delete the stream. */
     DELETION_PROTECTION("penstock.deletion_protection"),
     /** The stream copies nothing from its origins, and its schedules do not fire. */

@@ -21,7 +21,10 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +42,8 @@ final class Handover {
     private static final long MAX_RESUMED_NANOS = 8_000_000_000L;
 
     private static final long POLL_NANOS = 20_000_000L;
+    /** Added to a silence, for differing clocks and for the time until the origin hears of the promotion. */
+    private static final long MARGIN_SECONDS = 5;
 
     private static final String UNREACHABLE = "the origin can not be reached";
     private static final String NOT_UPGRADED =
@@ -329,13 +334,17 @@ final class Handover {
                     long heard = Math.max(
                             cuts ? status.originLast() : 0,
                             lastSequence(info) + info.at("/mirror/lag").asLong());
+                    // An origin that has stopped goes on if the link fails now.
+                    long unheard = originEnd < 0 ? unheardSeconds(info) + busySeconds(info) : cuts ? MARGIN_SECONDS : 1;
+                    if (MetadataFlag.LONG_GAP.isSet(mirror)) {
+                        unheard = Long.MAX_VALUE;
+                    }
                     boolean complete = !cuts && originEnd >= 0 && copied >= originEnd;
                     promote(
                             cuts ? status.promoted() : null,
                             complete
                                     ? SkippedSequences.NONE
-                                    : SkippedSequences.after(
-                                            copied, Math.max(originEnd, heard), MetadataFlag.SHORT_GAP.isSet(mirror)),
+                                    : SkippedSequences.after(copied, Math.max(originEnd, heard), unheard),
                             // Only a whole cut is a state that the origin had.
                             cuts && status.gap() == 0 && status.cutAt() > 0 ? GoTime.format(status.cutAt()) : null);
                 }));
@@ -353,6 +362,34 @@ final class Handover {
     /** Null when it is deleted. */
     private StreamConfig knownOrigin() {
         return pending.account().context().remote().current(mirror.mirror().name());
+    }
+
+    /** An origin that is only cut off goes on after the promotion, so its mean rate widens the gap. */
+    private long busySeconds(ObjectNode info) {
+        StreamConfig known = knownOrigin();
+        if (known == null) {
+            return 0;
+        }
+        Instant now = GoTime.parse(info.get("ts").asText());
+        Duration age = Duration.between(GoTime.parse(info.get("created").asText()), now);
+        long first = info.at("/state/first_seq").asLong();
+        Duration stored = info.at("/state/messages").asLong() == 0
+                ? Duration.ZERO
+                : Duration.between(GoTime.parse(info.at("/state/first_ts").asText()), now);
+        // A queue's few stored messages do not show its rate, so all its sequences count, over the mirror's age.
+        return stored.compareTo(age) > 0 || (known.retention() == RetentionPolicy.LIMITS && stored.toMinutes() > 0)
+                ? SkippedSequences.secondsForADay(known, first, lastSequence(info), stored)
+                : SkippedSequences.secondsForADay(known, known.firstSeq(), lastSequence(info), age);
+    }
+
+    /** Without the time of the last copy, the silence counts from the last message, or from the mirror's creation. */
+    private static long unheardSeconds(ObjectNode info) {
+        String since = info.at("/failover/copied_at")
+                .asText(info.at(lastSequence(info) > 0 ? "/state/last_ts" : "/created")
+                        .asText());
+        return Duration.between(GoTime.parse(since), GoTime.parse(info.get("ts").asText()))
+                        .toSeconds()
+                + MARGIN_SECONDS;
     }
 
     private static long lastSequence(ObjectNode info) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.source;
 
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,19 +26,41 @@ public record SkippedSequences(long first, long last) {
     private static final String STATE_AT_KEY = "penstock.promoted_state_at";
 
     private static final int MAX_EARLIER_RANGES = 8;
-    /** An origin at 100,000 messages a second needs 115 days for it, and 9,000 fit below {@link #MAX_JAVASCRIPT_INTEGER}. */
-    private static final long GAP = 1_000_000_000_000L;
-    /** For streams with mirrors on nats-server, which in a cluster or in memory step through each skipped sequence. */
-    private static final long SHORT_GAP = 1_000_000;
+    private static final long MIN_MEASURED_SECONDS = 60;
+    private static final long UNHEARD_MESSAGES_PER_SECOND = 1_000_000;
+    /** Even 9,000 such gaps stay below {@link #MAX_JAVASCRIPT_INTEGER}. */
+    private static final long MAX_UNHEARD_SECONDS = 1_000_000;
 
     private static final long MAX_JAVASCRIPT_INTEGER = (1L << 53) - 1;
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
 
-    /** @param known the highest sequence that the origin is known to have used */
-    public static SkippedSequences after(long copied, long known, boolean shortGap) {
-        long gap = shortGap ? SHORT_GAP : GAP;
+    /** @param known the origin's last sequence of a moment ago */
+    public static SkippedSequences after(long copied, long known) {
+        return after(copied, known, 1);
+    }
+
+    /**
+     * The gap grows with the silence. A huge fixed one would harm mirrors on nats-server, which in a cluster write a log
+     * entry for each skipped sequence.
+     *
+     * @param known the highest sequence that the origin is known to have used
+     * @param unheardSeconds how long the origin may have taken messages since
+     */
+    public static SkippedSequences after(long copied, long known, long unheardSeconds) {
+        long gap = Math.clamp(unheardSeconds, 1, MAX_UNHEARD_SECONDS) * UNHEARD_MESSAGES_PER_SECOND;
         long room = MAX_JAVASCRIPT_INTEGER - known;
         return new SkippedSequences(copied + 1, known + (room > 1 ? Math.min(gap, room / 2) : gap));
+    }
+
+    /** The unheard seconds whose gap lasts a day for an origin that has used these sequences within {@code span}. */
+    public static long secondsForADay(StreamConfig origin, long from, long to, Duration span) {
+        long skipped = all(origin).stream()
+                .mapToLong(range -> range.countBetween(from, to))
+                .sum();
+        long perSecond = (to - from - skipped) / Math.max(MIN_MEASURED_SECONDS, span.toSeconds());
+        return Math.clamp(perSecond, 0, UNHEARD_MESSAGES_PER_SECOND)
+                * Duration.ofDays(1).toSeconds()
+                / UNHEARD_MESSAGES_PER_SECOND;
     }
 
     /** What the stream's own promotion skipped. */
