@@ -35,7 +35,7 @@
       <groupId>io.penstock</groupId>
       <artifactId>penstock-statement</artifactId>
     </dependency>
-    <!-- Only for its TLS classes and Backoff, which need nothing of Quarkus. -->
+    <!-- Only for its TLS classes, Backoff and TermSignal, which need nothing of Quarkus. -->
     <dependency>
       <groupId>io.penstock</groupId>
       <artifactId>penstock-support</artifactId>

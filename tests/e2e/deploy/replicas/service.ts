@@ -77,7 +77,7 @@ export class ReplicatedService {
   /** Sends TERM, as systemd does. */
   async stop(port: number): Promise<void> {
     const replica = this.running.get(port);
-    if (replica?.kill('SIGTERM')) await once(replica, 'exit');
+    if (replica?.kill('SIGTERM')) expect(await once(replica, 'exit'), 'a clean exit').toEqual([0, null]);
   }
 
   kill(): void {

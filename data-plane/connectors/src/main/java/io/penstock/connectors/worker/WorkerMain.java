@@ -2,6 +2,7 @@ package io.penstock.connectors.worker;
 
 import com.sun.net.httpserver.HttpServer;
 import io.penstock.connectors.spi.StopSignal;
+import io.penstock.support.stop.TermSignal;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class WorkerMain {
             System.out.println(USAGE);
             System.exit(List.of("-h", "--help").contains(args[0]) ? 0 : BAD_USAGE);
         }
+        TermSignal.handle(() -> System.exit(0));
         try {
             run(Settings.read(System::getProperty, System.getenv()));
         } catch (IllegalArgumentException | IOException e) {
