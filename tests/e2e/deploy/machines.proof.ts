@@ -179,7 +179,9 @@ test('the sample starts in production mode, serves through its balancer and is b
   const [a, b] = machines;
   await startDatabase();
   // The balancer shares its network with the nodes here, so it must leave them their addresses.
-  writeFileSync(join(work, 'haproxy.cfg'), a.sample('haproxy.cfg').replaceAll('bind :', 'bind 10.0.0.10:'));
+  // A hundredth of the limits needs no more open files than any machine allows.
+  const balancer = a.sample('haproxy.cfg').replace(/(maxconn \d+)00$/gm, '$1');
+  writeFileSync(join(work, 'haproxy.cfg'), balancer.replaceAll('bind :', 'bind 10.0.0.10:'));
   start('haproxy', { args: ['haproxy', '-db', '-f', join(work, 'haproxy.cfg')] });
   start('account-service-a', a.command('account-service'));
   start('account-service-b', b.command('account-service'));
