@@ -1,6 +1,7 @@
 package io.penstock.admin;
 
 import io.penstock.admin.backup.BackupCommand;
+import io.penstock.admin.check.CheckCommand;
 import io.penstock.admin.cluster.ClusterCommand;
 import io.penstock.admin.cluster.StoreCommand;
 import io.penstock.admin.keys.KeysCommand;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Command;
         description = "Operates a Penstock installation.",
         subcommands = {
             BackupCommand.class,
+            CheckCommand.class,
             ClusterCommand.class,
             StoreCommand.class,
             KeysCommand.class,

@@ -6,11 +6,11 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 
 /** Checks the addresses and names that the operator gives. Pure. */
-final class Addresses {
+public final class Addresses {
     private Addresses() {}
 
     /** Scheme, host and port, without a slash at the end. */
-    static String origin(String option, String text) {
+    public static String origin(String option, String text) {
         URI uri = parse(option, text);
         if (!uri.getRawPath().isEmpty()) {
             throw new AdminException(option + " cannot have a path: " + text);

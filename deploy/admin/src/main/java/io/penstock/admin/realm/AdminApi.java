@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Calls Keycloak's admin API as an administrator of the master realm. Paths are below {@code /admin}. For one thread. */
+/** Calls Keycloak's admin API. Paths are below {@code /admin}. For one thread. */
 final class AdminApi {
     private static final Duration CALL_LIMIT = Duration.ofMinutes(2);
     private static final Duration RETRY_GAP = Duration.ofSeconds(1);
@@ -27,12 +27,14 @@ final class AdminApi {
 
     private final HttpClient http;
     private final String url;
+    private final String loginRealm;
     private final Map<String, String> grant;
     private String token;
 
-    AdminApi(HttpClient http, String url, Map<String, String> grant) {
+    AdminApi(HttpClient http, String url, String loginRealm, Map<String, String> grant) {
         this.http = http;
         this.url = url;
+        this.loginRealm = loginRealm;
         this.grant = grant;
     }
 
@@ -85,6 +87,10 @@ final class AdminApi {
         accepted(call("PUT", path, body));
     }
 
+    void delete(String path) {
+        accepted(call("DELETE", path, null));
+    }
+
     /** A token lasts a minute, and lacks the rights for a realm that was made after it, so a refusal gets one more try. */
     private HttpResponse<String> call(String method, String path, Object body) {
         try {
@@ -114,15 +120,16 @@ final class AdminApi {
         String form = grant.entrySet().stream()
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
-        HttpResponse<String> answer =
-                send(HttpRequest.newBuilder(URI.create(url + "/realms/master/protocol/openid-connect/token"))
+        HttpResponse<String> answer = send(
+                HttpRequest.newBuilder(URI.create(url + "/realms/" + loginRealm + "/protocol/openid-connect/token"))
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.ofString(form)));
         if (answer.statusCode() >= 500) {
             throw new IOException("status " + answer.statusCode());
         }
         if (answer.statusCode() == 400 || answer.statusCode() == 401) {
-            throw new AdminException("Keycloak refuses the administrator's credentials: " + shown(answer));
+            throw new AdminException("Keycloak refuses the credentials of "
+                    + grant.getOrDefault("username", grant.get("client_id")) + ": " + shown(answer));
         }
         token = json(accepted(answer)).path("access_token").asText();
     }

@@ -87,8 +87,8 @@ public final class RealmCommand {
             Definition definition = new Definition(
                     Addresses.realm(realm),
                     console,
-                    required(settings, "PENSTOCK_CONSOLE_CLIENT_SECRET"),
-                    required(settings, "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"));
+                    settings.secretVariable("PENSTOCK_CONSOLE_CLIENT_SECRET"),
+                    settings.secretVariable("PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"));
             boolean withSystem = settings.environment("PENSTOCK_TLS_SYSTEM_AUTHORITIES")
                     .map(Boolean::parseBoolean)
                     .orElse(false);
@@ -99,7 +99,7 @@ public final class RealmCommand {
                     .sslContext(tls.sslContext());
             PrintWriter out = spec.commandLine().getOut();
             try (HttpClient http = client.build()) {
-                AdminApi api = new AdminApi(http, Addresses.keycloak(url), grant(settings));
+                AdminApi api = new AdminApi(http, Addresses.keycloak(url), "master", grant(settings));
                 api.await(patience(), out::println);
                 new Realm(api, definition, out::println).apply(themeInstalled || api.hasLoginTheme(Branding.THEME));
             } finally {
@@ -121,21 +121,11 @@ public final class RealmCommand {
                 return Map.of(
                         "grant_type", "client_credentials",
                         "client_id", client.get(),
-                        "client_secret", required(settings, "PENSTOCK_KEYCLOAK_ADMIN_CLIENT_SECRET"));
+                        "client_secret", settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_CLIENT_SECRET"));
             }
             String user = settings.environment("PENSTOCK_KEYCLOAK_ADMIN_USER").orElse("admin");
-            String password = required(settings, "PENSTOCK_KEYCLOAK_ADMIN_PASSWORD");
+            String password = settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_PASSWORD");
             return Map.of("grant_type", "password", "client_id", "admin-cli", "username", user, "password", password);
-        }
-
-        private static String required(Settings settings, String variable) {
-            return Settings.of(Map.of(), Map.of())
-                    .with(variable, settings.environment(variable).orElse(null))
-                    .with(
-                            variable + "-file",
-                            settings.environment(variable + "_FILE").orElse(null))
-                    .optional(variable)
-                    .orElseThrow(() -> new AdminException("set " + variable + " or " + variable + "_FILE"));
         }
     }
 }

@@ -91,6 +91,15 @@ public final class Settings {
         return present(variables.get(name));
     }
 
+    /** The variable's value, or the content of the file that {@code NAME_FILE} names. */
+    public String secretVariable(String name) {
+        return of(Map.of(), Map.of())
+                .with(name, environment(name).orElse(null))
+                .with(name + "-file", environment(name + "_FILE").orElse(null))
+                .optional(name)
+                .orElseThrow(() -> new AdminException("set " + name + " or " + name + "_FILE"));
+    }
+
     public static AdminException missing(String key) {
         return new AdminException(key + " is not set. Put it into the file of --config, or set " + variable(key) + ".");
     }
