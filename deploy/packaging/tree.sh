@@ -25,6 +25,8 @@ make_runtime() {
     --no-man-pages --no-header-files --output "$1"
   # These need X11 or ALSA, which no server has.
   rm -f "$1"/lib/lib{awt_xawt,jawt,jsound,splashscreen}.so
+  # A replaced pod's name is missing for a moment. The JDK would remember that for 10 s, and no flag overrides this file.
+  sed -i 's/^networkaddress.cache.negative.ttl=.*/networkaddress.cache.negative.ttl=1/' "$1/conf/security/java.security"
   # The JDK's own classes, ready to map: for the services, and for the broker, which has compact object headers.
   "$1/bin/java" -Xshare:dump >/dev/null
   "$1/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null
@@ -77,7 +79,7 @@ stage_programs() {
   cp -al "$STAGE/postgresql-client" "$TREE/lib/postgresql-client"
   for name in account-service control-plane billing connectors penstock-admin; do install "$PACKAGING/launchers/program.sh" "$TREE/bin/$name"; done
   mkdir -p "$TREE/share/sql"
-  cp -a "$ROOT/control-plane/src/main/keycloak" "$ROOT/billing/plans.yaml" "$TREE/share"
+  cp -a "$ROOT/control-plane/src/main/keycloak" "$ROOT/billing/plans.yaml" "$ROOT/deploy/sql" "$TREE/share"
   for name in control-plane billing; do cp -a "$ROOT/$name/src/main/sql/roles.sql" "$TREE/share/sql/$name-roles.sql"; done
 }
 

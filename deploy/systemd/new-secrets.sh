@@ -10,10 +10,12 @@ if [ -e "$1" ]; then
   exit 1
 fi
 share=$(cd -- "$(dirname -- "$0")/.." && pwd)
-if [ ! -d "$share/sql" ]; then
-  echo "new-secrets.sh: $share/sql is missing. Run this script from the unpacked release archive." >&2
+if [ ! -e "$share/sql/billing-roles.sql" ]; then
+  echo "new-secrets.sh: $share/sql/billing-roles.sql is missing. Run this script from the unpacked release archive." >&2
   exit 1
 fi
+# shellcheck source=deploy/sql/databases.sh
+. "$share/sql/databases.sh"
 umask 077
 mkdir -p -- "$1/secrets"
 cd -- "$1"
@@ -72,26 +74,13 @@ PENSTOCK_CONSOLE_CLIENT_SECRET=$console_client
 PENSTOCK_CONTROL_PLANE_CLIENT_SECRET=$admin_client
 TEXT
 
-cat >databases.sql <<TEXT
-\\set ON_ERROR_STOP on
-create role account_service login password '$accounts_db';
-grant account_service to current_user;
-create database account_service owner account_service;
-create role keycloak login password '$keycloak_db';
-grant keycloak to current_user;
-create database keycloak owner keycloak;
-create database control_plane;
-create database billing;
-\\connect control_plane
-\\set owner_password $control_owner
-\\set app_password $control_app
-$(cat "$share/sql/control-plane-roles.sql")
-\\connect billing
-\\set owner_password $billing_owner
-\\set app_password $billing_app
-$(cat "$share/sql/billing-roles.sql")
-\\echo The databases are ready. The backup role comes last: creating it needs BYPASSRLS and the right to grant pg_read_all_data.
-create role penstock_backup login password '$backup_db' bypassrls in role pg_read_all_data;
-TEXT
+{
+  psql_set ON_ERROR_STOP on
+  owned_database account_service account_service "$accounts_db"
+  owned_database keycloak keycloak "$keycloak_db"
+  service_database control_plane control_plane "$share/sql/control-plane-roles.sql" "$control_owner" "$control_app"
+  service_database billing billing "$share/sql/billing-roles.sql" "$billing_owner" "$billing_app"
+  backup_role penstock_backup "$backup_db"
+} >databases.sql
 
 echo "Made $PWD. Keep a copy away from the machines: a backup cannot be restored without it."

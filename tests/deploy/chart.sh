@@ -5,5 +5,10 @@
 
 prove_chart() {
   install_kubernetes
+  conda_tool postgresql=18
+  debian_tool haproxy haproxy
   kubernetes_proof chart
+  # These two start from nothing, so they cannot share a kept folder.
+  PENSTOCK_KUBERNETES_HOME='' kubernetes_proof set-up
+  PENSTOCK_KUBERNETES_HOME='' kubernetes_proof balancer-limits
 }

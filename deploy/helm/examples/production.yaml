@@ -14,8 +14,7 @@ console:
     annotations: {haproxy.org/server-ssl: "true"}
 client:
   host: nats.example.com
-  # Have the load balancers preserve clients' addresses. Before you set proxyProtocol instead, read "Load balancers" in
-  # docs/operations/kubernetes.md: it can hang NATS clients on AWS.
+  # Have the load balancers preserve clients' addresses, or set proxyProtocol.
 websocket:
   host: ws.example.com
 mqtt:

@@ -5,7 +5,7 @@ production: true
 fullnameOverride: ""
 clusterDomain: cluster.local
 
-# The Secret with the passwords and shared secrets. The chart never holds or makes one.
+# The Secret with the passwords and shared secrets. deploy/helm/set-up.sh makes it; the chart holds none.
 secret: penstock-secrets
 
 images:
@@ -37,6 +37,9 @@ tls:
 
 # Networks of the ingress controller and the load balancers. Only they may state a client's address.
 trustedProxies: []
+
+# How long the load balancers need to notice that a pod is stopping. Nodes and control planes serve that much longer.
+balancerDelaySeconds: 30
 
 # The console and the REST API: behind an Ingress, or else behind a Service of their own.
 console:
@@ -121,13 +124,17 @@ broker:
     # Lets the init container read its Node. Not needed where Kubernetes copies the zone label to pods.
     readNode: true
   storage: {size: 100Gi, className: ""}
+  # The value of a PriorityClass that the chart makes, unless priorityClassName names yours. 0 makes none, which is the
+  # default if zones.required or zones.readNode is false.
+  # priority: 1000000
+  # A node sizes its threads by the CPU request, rounded up. -XX:ActiveProcessorCount=N in javaOptions overrides that.
   resources:
     requests: {cpu: "2", memory: 4Gi}
     limits: {memory: 4Gi}
-  # Of the init containers, and of the sidecar that follows changes of the operator's signing keys.
+  # Of the init containers, and of the sidecar that follows changes of the operator's signing keys and runs your commands.
   helperResources:
-    requests: {cpu: 10m, memory: 128Mi}
-    limits: {memory: 256Mi}
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 512Mi}
   jetstream:
     domain: penstock
     # Such as 70GB. Defaults: 3/4 of the volume as it is at the node's start, and a share of the memory.
@@ -143,10 +150,12 @@ broker:
     # An S3 bucket for archived streams, used with the Secret's keys archive-access-key and archive-secret-key.
     # usesCa is true if the endpoint's certificate is from tls.ca, not from a public authority.
     # A role replaces the keys: environment (IRSA or EKS Pod Identity) or instance (the Node's own role).
+    # instance needs a metadata hop limit of 2 on the Nodes. Current EKS defaults set 1.
     archive: {endpoint: "", region: "", bucket: "", prefix: "", role: "", usesCa: false}
     extraConfig: ""
   lameDuck: {graceSeconds: 10, durationSeconds: 30}
   # How long a rolling update waits after a node is back, so that it catches up before the next one stops.
+  # It must also cover the load balancers' registration of the pod. Kubernetes before 1.34 ignores it.
   minReadySeconds: 30
   # Keep it below the load balancer's idle time-out.
   pingIntervalSeconds: 30
@@ -205,6 +214,12 @@ realm:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 256Mi}
 
+# The pod of `helm test`.
+check:
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 256Mi}
+
 backup:
   enabled: false
   # In UTC.
@@ -217,6 +232,9 @@ backup:
   claim: ""
   # A role replaces the Secret's keys s3-access-key and s3-secret-key: environment or instance, as for the archive.
   s3: {endpoint: "", region: "", role: ""}
+  # PostgreSQL itself, if database.host is a pooler. Restores and set-up.sh use it too. Defaults: those of database.
+  databaseHost: ""
+  databasePort: 0
   databaseUser: penstock_backup
   # Whether Keycloak's database is on the same server and belongs in the backup.
   keycloak: true

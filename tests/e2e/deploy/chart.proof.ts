@@ -23,7 +23,7 @@ import {
 import { component, isReady, type Labels, type Named, type Pod, portOf, selects } from './kubernetes/objects.ts';
 
 const EXAMPLE = join(CHART, '..', 'examples', 'production.yaml');
-const NO_WAIT = { broker: { minReadySeconds: 0 } };
+const NO_WAIT = { balancerDelaySeconds: 0, broker: { minReadySeconds: 0 } };
 const ALL_OPTIONS = {
   images: { pullSecrets: ['registry'], broker: { digest: `sha256:${'0'.repeat(64)}` } },
   console: {

@@ -106,3 +106,25 @@ leafnodes: 7422
 mqtt: 8883
 {{- end }}
 {{- end }}
+
+{{/* Each certificate's part of a cert-manager spec, by component. Its issuerRef may be empty. */}}
+{{- define "penstock.certificates" -}}
+{{- $issuers := .Values.tls.certManager }}
+{{- $nodes := include "penstock.host" (list $ "broker") }}
+{{- $wanted := dict "broker" (dict "issuerRef" $issuers.internalIssuer "dnsNames" (list $nodes (printf "*.%s" $nodes)) "usages" (list "digital signature" "server auth" "client auth")) }}
+{{- range without (include "penstock.services" $ | fromJsonArray) "control-plane" }}
+{{- $_ := set $wanted . (dict "issuerRef" $issuers.internalIssuer "dnsNames" (list (include "penstock.host" (list $ .)))) }}
+{{- end }}
+{{- $hosts := list }}
+{{- range $name, $port := include "penstock.listeners" $ | fromYaml }}
+{{- $hosts = append $hosts (get $.Values $name).host }}
+{{- end }}
+{{- $_ := set $wanted "public" (dict "issuerRef" $issuers.publicIssuer "dnsNames" ($hosts | compact | uniq)) }}
+{{- $_ := set $wanted "control-plane" (dict "issuerRef" $issuers.publicIssuer "dnsNames" (list $.Values.console.host)) }}
+{{- toYaml $wanted }}
+{{- end }}
+
+{{/* PostgreSQL's host and port past any pooler. */}}
+{{- define "penstock.directDatabase" -}}
+{{ .Values.backup.databaseHost | default .Values.database.host }}:{{ .Values.backup.databasePort | default .Values.database.port }}
+{{- end }}

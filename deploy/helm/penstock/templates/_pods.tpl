@@ -95,7 +95,17 @@ name that is applied twice, so an entry of extraEnv removes the chart's.
 {{/* Pods are replaced under the same name with a new address, so names must not be cached for long. */}}
 {{- define "penstock.javaOptions" -}}
 {{- $own := get (first .).Values (include "penstock.key" .) -}}
-{{- printf "-Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1 %s" $own.javaOptions | trim -}}
+{{- printf "-Dsun.net.inetaddr.ttl=5 %s" $own.javaOptions | trim -}}
+{{- end }}
+
+{{/* For penstock-admin's short commands, which start faster and take less memory with these. */}}
+{{- define "penstock.commandJavaOptions" -}}
+-XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+{{- end }}
+
+{{/* The default is repeated here for --reuse-values from 0.4.0. */}}
+{{- define "penstock.balancerDelay" -}}
+{{- ternary .Values.balancerDelaySeconds 30 (hasKey .Values "balancerDelaySeconds") -}}
 {{- end }}
 
 {{- define "penstock.caFile" -}}

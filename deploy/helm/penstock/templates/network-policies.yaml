@@ -4,7 +4,8 @@
 {{- /* Every call between the chart's pods. */}}
 {{- $calls := list
   (dict "to" "broker" "ports" (list 6222 6322) "from" (list "broker"))
-  (dict "to" "broker" "ports" (list 4222) "from" (list "account-service" "control-plane" "billing" "backup"))
+  (dict "to" "broker" "ports" (list 4222) "from" (list "account-service" "control-plane" "billing" "backup" "check"))
+  (dict "to" "control-plane" "ports" (list 8080) "from" (list "check"))
   (dict "to" "account-service" "ports" (list 8081) "from" (list "broker" "control-plane" "billing" "backup"))
   (dict "to" "billing" "ports" (list 8082) "from" (list "control-plane")) }}
 {{- if has "connectors" $installed }}

@@ -168,5 +168,22 @@ volumeMounts:
 {{- end }}
 - {name: SERVER_NAME, value: "'$(POD_NAME)'"}
 - {name: ROUTE_ADDRESS, value: "'$(POD_NAME).{{ include "penstock.host" $self }}:6222'"}
-- {name: PENSTOCK_JAVA_OPTS, value: {{ include "penstock.javaOptions" $self | quote }}}
+# The JVM ignores CPU requests, and would size the node for the whole machine. Kubernetes rounds this up.
+- name: REQUESTED_CORES
+  valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: "1"}}
+- {name: PENSTOCK_JAVA_OPTS, value: {{ cat "-XX:ActiveProcessorCount=$(REQUESTED_CORES)" (include "penstock.javaOptions" $self) | quote }}}
+{{- end }}
+
+{{/* An installation without a ClusterRole may lack the right to make a PriorityClass, so it gets one only on request. */}}
+{{- define "penstock.priority" -}}
+{{- $broker := .Values.broker -}}
+{{- dig "priority" (ternary 1000000 0 (and $broker.zones.required $broker.zones.readNode)) $broker | int -}}
+{{- end }}
+
+{{/* The name of the chart's own PriorityClass, if it has one. It holds the value, which Kubernetes refuses to change. */}}
+{{- define "penstock.priorityClass" -}}
+{{- $priority := include "penstock.priority" . -}}
+{{- if and (ne $priority "0") (not .Values.broker.priorityClassName) -}}
+{{ include "penstock.name" (list $ "broker") }}.{{ .Release.Namespace }}.{{ $priority }}
+{{- end -}}
 {{- end }}

@@ -25,7 +25,10 @@ spec:
     spec:
       {{- include "penstock.pod" $self | nindent 6 }}
       serviceAccountName: {{ include "penstock.name" $self }}
-      terminationGracePeriodSeconds: {{ add $broker.lameDuck.graceSeconds $broker.lameDuck.durationSeconds 60 }}
+      {{- with include "penstock.priorityClass" . }}
+      priorityClassName: {{ . }}
+      {{- end }}
+      terminationGracePeriodSeconds: {{ add (include "penstock.balancerDelay" .) $broker.lameDuck.graceSeconds $broker.lameDuck.durationSeconds 60 }}
       topologySpreadConstraints:
         {{- if $broker.zones.required }}
         # A lost zone counts no pods. The skew lets each other zone keep its share, so that its pods can be replaced.
@@ -75,6 +78,8 @@ spec:
           restartPolicy: Always
           {{- include "penstock.helper" . | nindent 10 }}
           args: {{ concat $trust (list "--every" "30s") | toJson }}
+          env:
+            - {name: PENSTOCK_JAVA_OPTS, value: {{ include "penstock.commandJavaOptions" . | quote }}}
       containers:
         - name: broker
           {{- include "penstock.container" $self | nindent 10 }}
@@ -106,10 +111,11 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 3
           lifecycle:
-            # Lame duck mode. The node ignores the TERM that follows, and ends by itself.
+            # The node admits clients until the balancers have dropped it, and then enters lame duck mode.
+            # It ignores the TERM that follows, and ends by itself.
             preStop:
               exec:
-                command: [/bin/sh, -c, kill -USR2 1]
+                command: [/bin/sh, -c, "sleep {{ include "penstock.balancerDelay" . }}; kill -USR2 1"]
           resources:
             {{- toYaml $broker.resources | nindent 12 }}
           volumeMounts:

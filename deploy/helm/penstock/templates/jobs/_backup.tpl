@@ -14,7 +14,7 @@
   "PENSTOCK_ADMIN_S3_ROLE" ($backup.s3.role | default (ternary "" "environment" (empty $backup.serviceAccountName)))
   "PENSTOCK_ADMIN_DATABASE_USER" (index . 2) -}}
 {{- range $key, $wanted := dict "accountService" true "controlPlane" true "billing" $.Values.billing.enabled "keycloak" $backup.keycloak -}}
-{{- $url := printf "postgresql://%s:%d/%s?sslmode=%s" $database.host (int $database.port) (get $database.names $key) $database.sslMode -}}
+{{- $url := printf "postgresql://%s/%s?sslmode=%s" (include "penstock.directDatabase" $) (get $database.names $key) $database.sslMode -}}
 {{- $_ := set $values (printf "PENSTOCK_ADMIN_DATABASE_%s_URL" (snakecase $key | upper)) (ternary $url "none" $wanted) -}}
 {{- end -}}
 {{- $secrets := dict

@@ -3,6 +3,8 @@
 {{- $own := get $.Values (include "penstock.key" $self) }}
 {{- $settings := merge (include (printf "penstock.settings.%s" .) $ | fromYaml) (include "penstock.settings.common" $self | fromYaml) }}
 {{- with $settings.Error }}{{ fail . }}{{ end }}
+{{- /* Only the control plane is behind a load balancer. */}}
+{{- $delay := ternary (include "penstock.balancerDelay" $ | int) 0 (eq . "control-plane") }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -10,6 +12,9 @@ metadata:
   {{- include "penstock.metadata" $self | nindent 2 }}
 spec:
   replicas: {{ $own.replicas }}
+  {{- with $delay }}
+  minReadySeconds: {{ . }}
+  {{- end }}
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:
@@ -20,6 +25,7 @@ spec:
       {{- include "penstock.podMetadata" $self | nindent 6 }}
     spec:
       {{- include "penstock.pod" $self | nindent 6 }}
+      terminationGracePeriodSeconds: {{ add $delay 30 }}
       topologySpreadConstraints:
         # A lost zone's Nodes are tainted, so its replicas may be replaced in the other zones.
         - topologyKey: {{ $.Values.broker.zones.label }}
@@ -58,6 +64,13 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 3
+          {{- with $delay }}
+          # The pod must stay ready meanwhile: kube-proxy forwards to a stopping pod only while it is.
+          lifecycle:
+            preStop:
+              exec:
+                command: [/bin/sh, -c, "sleep {{ . }}"]
+          {{- end }}
           resources:
             {{- toYaml $own.resources | nindent 12 }}
           volumeMounts:
