@@ -95,7 +95,7 @@ final class CheckTenant {
 
     void read() {
         JsonNode message = session.get(account + "/streams/" + NAME + "/messages/1");
-        if (!message.path("data").asText().equals(PAYLOAD)) {
+        if (!message.at("/payload/data").asText().equals(PAYLOAD)) {
             throw new AdminException("the stream holds another message: " + message);
         }
     }
