@@ -129,6 +129,7 @@ test.beforeAll(async () => {
   const monitoring = ['PodMonitor', 'PrometheusRule'].map((kind) => definition('monitoring.coreos.com', kind));
   apply(definition('cert-manager.io', 'Certificate'), ...monitoring);
   kubectl(['wait', '--for=condition=Established', 'crd', '--all']);
+  await expect(() => kubectl(['get', 'serviceaccount', 'default'])).toPass({ timeout: 120_000 });
 });
 
 test('the chart passes lint, and the API server accepts each set of options', async () => {
@@ -278,7 +279,6 @@ test('wrong values are refused by name', async () => {
 });
 
 test('it installs, and its pods are admitted and spread over the zones', async () => {
-  await expect(() => kubectl(['get', 'serviceaccount', 'default'])).toPass({ timeout: 120_000 });
   expect(() => kubectl(['run', 'unrestricted', '--image=none'])).toThrow(/violates PodSecurity "restricted/);
 
   expect(await mustUpgrade()).toContain('Then sign up at https://console.example.com/signup');
