@@ -14,8 +14,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,7 +48,7 @@ public final class S3Objects implements ObjectStore {
     private final AtomicLong keptVersions = new AtomicLong();
     private volatile S3Requests requests;
 
-    /** Whether an answer has shown that the bucket keeps versions. A node puts its marker before it deletes anything. */
+    /** Whether an answer has shown that the bucket may keep versions. A node puts its marker before it deletes anything. */
     private volatile boolean versioned;
 
     /**
@@ -88,18 +92,31 @@ public final class S3Objects implements ObjectStore {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(body), 128 << 10);
+            // A bucket with Object Lock refuses an upload without a checksum.
+            MessageDigest md5 = md5();
+            OutputStream out =
+                    new BufferedOutputStream(new DigestOutputStream(Channels.newOutputStream(body), md5), 128 << 10);
             content.writeTo(out);
             out.flush();
             SdkHttpRequest request = requests.to(SdkHttpMethod.PUT, prefix + name)
                     .putHeader("Content-Type", "application/octet-stream")
+                    .putHeader("Content-MD5", Base64.getEncoder().encodeToString(md5.digest()))
                     .build();
             HttpURLConnection response = requests.send(request, body);
             String version = response.getHeaderField("x-amz-version-id");
-            if (version != null && !version.equals("null")) {
+            // Google Cloud Storage has no delete markers, so only a listing shows whether it keeps versions.
+            if ((version != null && !version.equals("null")) || response.getHeaderField("x-goog-generation") != null) {
                 versioned = true;
             }
             response.getInputStream().close();
+        }
+    }
+
+    private static MessageDigest md5() throws IOException {
+        try {
+            return MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IOException(e);
         }
     }
 
@@ -202,12 +219,16 @@ public final class S3Objects implements ObjectStore {
             if (e.isTemporary()) {
                 throw e;
             }
-            if (sendDelete(requests.to(SdkHttpMethod.DELETE, key)) && keptVersions.getAndIncrement() == 0) {
-                LOG.warn(
-                        "the archive's bucket keeps deleted objects and erased messages as old versions; allow"
-                                + " s3:ListBucketVersions and s3:DeleteObjectVersion, and use no object lock ({})",
-                        e.getMessage());
+            if (sendDelete(requests.to(SdkHttpMethod.DELETE, key))) {
+                countKept("allow s3:ListBucketVersions and s3:DeleteObjectVersion, and use no object lock ("
+                        + e.getMessage() + ")");
             }
+        }
+    }
+
+    private void countKept(String remedy) {
+        if (keptVersions.getAndIncrement() == 0) {
+            LOG.warn("the archive's bucket keeps deleted objects and erased messages as old versions; {}", remedy);
         }
     }
 
@@ -218,7 +239,15 @@ public final class S3Objects implements ObjectStore {
                 .putRawQueryParameter("prefix", key)
                 .build();
         // An object is put once, or again after a lost answer, so its versions fit on the first page.
-        Element page = page(request, "ListVersions");
+        Element page = page(request, "List");
+        if (!page.getTagName().startsWith("ListVersions")
+                || texts(page, "VersionId").size() < texts(page, "Key").size()) {
+            if (sendDelete(requests.to(SdkHttpMethod.DELETE, key))
+                    || texts(page(request, "List"), "Key").contains(key)) {
+                countKept("it does not list them as S3 does, so let a lifecycle rule expire them");
+            }
+            return;
+        }
         for (String tag : List.of("Version", "DeleteMarker")) {
             NodeList entries = page.getElementsByTagName(tag);
             for (int i = entries.getLength() - 1; i >= 0; i--) {

@@ -137,4 +137,23 @@ class CloudBucketTest {
         assertThat(objects.list("a/")).isEmpty();
         assertThat(objects.keptVersions()).isEqualTo(2);
     }
+
+    @Test
+    void uploadsToABucketWithARetentionPeriod() throws IOException {
+        s3.demandChecksums();
+        put(objects(null), "a");
+        assertThat(s3.stored()).containsExactly("p/a");
+    }
+
+    @Test
+    void hidesAndCountsWhatAForeignListingStillShows() throws IOException {
+        s3.useGenerations();
+        S3Objects objects = objects(null);
+        put(objects, "a/1");
+        objects.delete("a/1");
+        objects.delete("a/missing");
+
+        assertThat(objects.list("a/")).isEmpty();
+        assertThat(objects.keptVersions()).isOne();
+    }
 }

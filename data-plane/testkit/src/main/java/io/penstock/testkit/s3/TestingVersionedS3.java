@@ -9,7 +9,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,8 @@ public final class TestingVersionedS3 implements AutoCloseable {
     private int listingStatus = 200;
     private Predicate<String> locked = _ -> false;
     private String lastSigner;
+    private boolean demandsChecksum;
+    private boolean generations;
 
     public TestingVersionedS3() throws IOException {
         // Nagle's algorithm would add 40 ms to small answers.
@@ -64,6 +69,16 @@ public final class TestingVersionedS3 implements AutoCloseable {
         locked = keys;
     }
 
+    /** Refuses uploads without the right {@code Content-MD5}, as a bucket with a retention period does. */
+    public synchronized void demandChecksums() {
+        demandsChecksum = true;
+    }
+
+    /** Shows generations instead of version ids and delete markers, as Google Cloud Storage does. */
+    public synchronized void useGenerations() {
+        generations = true;
+    }
+
     private synchronized void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             lastSigner = exchange.getRequestHeaders().getFirst("Authorization").replaceAll(".*Credential=|/.*", "")
@@ -72,7 +87,13 @@ public final class TestingVersionedS3 implements AutoCloseable {
             Map<String, String> query = query(exchange);
             switch (exchange.getRequestMethod()) {
                 case "PUT" -> {
-                    add(exchange, key, content(exchange));
+                    String content = content(exchange);
+                    if (demandsChecksum
+                            && !md5(content).equals(exchange.getRequestHeaders().getFirst("Content-MD5"))) {
+                        send(exchange, 400, "<Error><Code>InvalidRequest</Code></Error>");
+                        return;
+                    }
+                    add(exchange, key, content);
                     send(exchange, 200, "");
                 }
                 case "DELETE" -> delete(exchange, key, query.get("versionId"));
@@ -103,15 +124,26 @@ public final class TestingVersionedS3 implements AutoCloseable {
                 .replaceAll("(\r\n)?\\p{XDigit}+;chunk-signature=\\p{XDigit}+(\r\n)+", "");
     }
 
+    private static String md5(String content) throws IOException {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(content.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IOException(e);
+        }
+    }
+
     private void add(HttpExchange exchange, String key, String content) {
         versions.addFirst(new Version(key, "v" + ++lastId, content));
-        exchange.getResponseHeaders().set("x-amz-version-id", "v" + lastId);
+        exchange.getResponseHeaders().set(generations ? "x-goog-generation" : "x-amz-version-id", "v" + lastId);
     }
 
     private void delete(HttpExchange exchange, String key, String id) throws IOException {
         if (id == null) {
             add(exchange, key, null);
-            exchange.getResponseHeaders().set("x-amz-delete-marker", "true");
+            if (!generations) {
+                exchange.getResponseHeaders().set("x-amz-delete-marker", "true");
+            }
         } else if (locked.test(key)) {
             send(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
             return;
@@ -146,6 +178,12 @@ public final class TestingVersionedS3 implements AutoCloseable {
                     .filter(key -> current(key) != null)
                     .map(key -> entry(key, query.containsKey("delimiter") ? key.indexOf('/', prefix.length()) : -1))
                     .distinct()
+                    .collect(Collectors.joining());
+            send(exchange, 200, "<ListBucketResult>" + entries + "</ListBucketResult>");
+        } else if (generations) {
+            String entries = below.filter(each -> each.content() != null)
+                    .map(each -> "<Version><Key>%s</Key><Generation>%s</Generation></Version>"
+                            .formatted(each.key(), each.id()))
                     .collect(Collectors.joining());
             send(exchange, 200, "<ListBucketResult>" + entries + "</ListBucketResult>");
         } else if (listingStatus == 200) {

@@ -48,6 +48,9 @@ final class S3Store implements Store {
     private final String prefix;
     private volatile boolean keepsVersions;
 
+    /** Whether the bucket has listed a version without an id, as Google Cloud Storage does. */
+    private volatile boolean foreignListing;
+
     private record Version(String key, String id) {}
 
     /** @param location {@code BUCKET} or {@code BUCKET/PREFIX} */
@@ -191,6 +194,12 @@ final class S3Store implements Store {
         if (Boolean.TRUE.equals(marker) && !keepsVersions && !deleteVersions(key, key::equals)) {
             keepsVersions = true;
         }
+        if (foreignListing
+                && !keepsVersions
+                && s3.listObjectVersions(request -> request.bucket(bucket).prefix(key)).versions().stream()
+                        .anyMatch(each -> key.equals(each.key()))) {
+            keepsVersions = true;
+        }
     }
 
     /**
@@ -214,6 +223,9 @@ final class S3Store implements Store {
                 throw e;
             }
             return false;
+        }
+        if (versions.stream().anyMatch(each -> each.id() == null)) {
+            foreignListing = true;
         }
         versions.removeIf(each -> !wanted.test(each.key()));
         markers.removeIf(each -> !wanted.test(each.key()));

@@ -128,4 +128,16 @@ class CloudBucketTest {
             assertThat(warned).singleElement().asString().contains("old versions", "s3:ListBucketVersions");
         }
     }
+
+    @Test
+    void warnsIfAForeignListingStillShowsDeletedBackups() throws IOException {
+        s3.useGenerations();
+        try (Store store = withKeys()) {
+            begin(store, 1);
+
+            prune(store);
+            assertThat(catalog(store).list()).isEmpty();
+            assertThat(warned).singleElement().asString().contains("old versions", "lifecycle rule");
+        }
+    }
 }
