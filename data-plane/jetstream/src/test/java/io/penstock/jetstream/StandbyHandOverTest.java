@@ -5,6 +5,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -154,7 +155,7 @@ class StandbyHandOverTest extends TestingFailover {
     }
 
     @Test
-    void aRedriveKeepsItsDeadLettersUntilTheStandbyHasTheJobs() {
+    void redrivenDeadLettersStayInTheirStandbyUntilTheOtherHasTheJobs() {
         redriveWhileTheStandbyIsBehind();
         // Another job dies meanwhile, so messages pass in both directions.
         publish(west, 2, 2);
@@ -167,13 +168,151 @@ class StandbyHandOverTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
+    /** Job 1 is redriven and job 2 dies while the standbys are away. */
+    private void exchangeInAnOutage() {
+        queueWithDeadLetters();
+        terminate(west);
+        publish(west, 2, 2);
+        settle();
+        regions.cut(eastRegion);
+        terminate(west);
+        west.ok("CONSUMER.REDRIVE.S.c", "{'sequences':[1]}");
+        settle();
+        assertThat(redrive()).isEqualTo("done");
+        regions.gateways.heal();
+    }
+
+    private String redrive() {
+        return west.ok("CONSUMER.STATUS.S.c", "").at("/redrive/state").asText();
+    }
+
     @Test
-    void aRedriveThatWaitsForAStandbyCanBeCancelled() {
-        redriveWhileTheStandbyIsBehind();
-        west.ok("CONSUMER.REDRIVE.S.c", "{'cancel':true}");
+    void aRedriveInAnOutageLosesNoJobAtTheFirstCommitAfterIt() {
+        exchangeInAnOutage();
+        for (int i = 0;
+                i < 20_000
+                        && payloads(eastRegion, "M").contains("2")
+                        && payloads(eastRegion, "NEXT_M").contains("1");
+                i++) {
+            regions.run(SECOND / 1_000);
+        }
+        failOver();
+        east.ok("STREAM.PROMOTE.NEXT_M", "");
+        assertThat(work(east, "S.c", 9)).containsExactly("1");
+        assertThat(payloads(eastRegion, "NEXT_M")).contains("2");
+    }
+
+    @Test
+    void standbysCatchUpAfterARedriveWhileJobsKeepDying() {
+        exchangeInAnOutage();
+        for (int i = 3; i < 80; i++) {
+            publish(west, i, i);
+            west.request(pull(west, "S.c", 2).getLast().reply(), "+TERM");
+        }
+        assertThat(payloads(eastRegion, "NEXT_M")).doesNotContain("1").contains("2", "70");
+        assertThat(List.of("M", "NEXT_M"))
+                .noneMatch(name -> east.info(name).get("failover").has("error"));
+    }
+
+    @Test
+    void aPromotedRedriveDeletesNothingThatItsTargetsStandbyLacked() {
+        queueWithDeadLetters();
+        west.stream("X", "'subjects':['x']");
+        east.stream("X_M", mirrorOf("X"));
+        terminate(west);
+        deafen("X");
+        west.ok("CONSUMER.REDRIVE.S.c", "{'all':true,'subject':'x'}");
+        regions.run(3 * SECOND / 2);
+        failOver();
+        List.of("X_M", "NEXT_M").forEach(name -> east.ok("STREAM.PROMOTE." + name, ""));
+        regions.run(20 * SECOND);
+        assertThat(east.messages("X_M") + east.messages("NEXT_M")).isOne();
+    }
+
+    private void slowRedrive(int jobs) {
+        queueWithDeadLetters();
+        publish(west, 2, jobs);
+        pull(west, "S.c", jobs).forEach(job -> west.request(job.reply(), "+TERM"));
+        settle();
+        west.ok("CONSUMER.REDRIVE.S.c", "{'all':true,'rate':5}");
+        regions.run(SECOND);
+    }
+
+    @Test
+    void standbysCatchUpDuringARedriveWhoseJobsDieAgain() {
+        slowRedrive(200);
+        regions.cut(eastRegion);
+        for (int i = 0; i < 200; i++) {
+            pull(west, "S.c", 9).forEach(job -> west.request(job.reply(), "+TERM"));
+            if (i == 50) {
+                regions.gateways.heal();
+            }
+        }
+        assertThat(redrive()).isEqualTo("running");
+        assertThat(List.of("M", "NEXT_M"))
+                .noneMatch(name -> east.info(name).get("failover").has("error"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"M", "NEXT_M", "M NEXT_M", "NEXT_M M"})
+    void aRedriveGoesOnThroughPlannedPromotions(String promoted) {
+        slowRedrive(20);
+        List.of(promoted.split(" ")).forEach(name -> east.ok("STREAM.PROMOTE." + name, "{'planned':true}"));
+        regions.run(20 * SECOND);
+        assertThat(redrive()).isEqualTo("done");
+        assertThat(payloads(eastRegion, "NEXT_M")).isEmpty();
+        assertThat(work(east, "S.c", 99)).hasSize(20).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anOriginRedrivesNothingAfterItsLastCut() {
+        slowRedrive(20);
+        east.send("$JS.API.STREAM.PROMOTE.M", "{'planned':true}");
+        for (int i = 0; i < 20_000 && machine(eastRegion, "M").config().mirror() != null; i++) {
+            regions.run(SECOND / 10_000);
+        }
+        regions.cut(eastRegion);
         regions.run(10 * SECOND);
-        assertThat(west.ok("CONSUMER.STATUS.S.c", "").get("redrive").toString()).contains("cancelled");
-        assertThat(payloads(westRegion, "NEXT")).containsExactly("1");
+        regions.heal();
+        regions.run(20 * SECOND);
+        assertThat(work(east, "S.c", 99)).hasSize(20).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRedriveGoesOnAfterTheLossOfItsRegion() {
+        slowRedrive(20);
+        failOver();
+        east.ok("STREAM.PROMOTE.NEXT_M", "");
+        regions.run(20 * SECOND);
+        assertThat(work(east, "S.c", 99)).hasSize(20).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"source", "subjects", "consumer"})
+    void aReceiverThatWasDisconnectedBeforeTheCutIsAwaited(String removed) {
+        mirrored("S", QUEUE);
+        west.stream("NEXT", "'subjects':['dead']");
+        east.stream("NEXT_M", mirrorOf("NEXT"));
+        publish(west, 1, 1);
+        settle();
+        deafen("NEXT");
+        deafen("S");
+        if (removed.equals("source")) {
+            west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['dead'],'sources':[{'name':'S'}]"));
+        } else {
+            west.consumer("S", "c", DEAD_LETTERS);
+            terminate(west);
+        }
+        regions.run(10 * SECOND);
+        if (removed.equals("consumer")) {
+            west.ok("CONSUMER.DELETE.S.c", "");
+        } else {
+            west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['other']"));
+        }
+        settle();
+        westRegion.restart();
+        regions.gateways.deaf.remove("S");
+        assertHandedOverLater();
     }
 
     private void redriveWhileTheStandbyIsBehind() {
@@ -184,14 +323,18 @@ class StandbyHandOverTest extends TestingFailover {
         west.ok("CONSUMER.REDRIVE.S.c", "{'all':true}");
         regions.run(90 * SECOND);
         assertThat(payloads(eastRegion, "NEXT_M")).containsExactly("1");
-        assertThat(west.ok("CONSUMER.STATUS.S.c", "").get("redrive").toString())
-                .contains("until the failover mirror M has");
+        assertThat(redrive()).isEqualTo("done");
+        assertThat(east.info("NEXT_M").at("/failover/error").asText()).contains("reached the mirror M");
     }
 
     /** Each of the streams Q0, Q1 and so on has given one job to the next, unseen by the standbys. */
     private List<String> ring(int size) {
+        return ring(size, "", () -> {});
+    }
+
+    private List<String> ring(int size, String settings, Runnable unseen) {
         for (int i = 0; i < size; i++) {
-            west.stream("Q" + i, "'subjects':['job.%d','dead.%d']".formatted(i, i) + QUEUE);
+            west.stream("Q" + i, "'subjects':['job.%d','dead.%d','more.%d.*']".formatted(i, i, i) + QUEUE + settings);
             east.stream("M" + i, mirrorOf("Q" + i));
         }
         for (int i = 0; i < size; i++) {
@@ -208,6 +351,7 @@ class StandbyHandOverTest extends TestingFailover {
             west.request(pull(west, "Q" + i + ".c", 1).getFirst().reply(), "+TERM");
         }
         settle();
+        unseen.run();
         regions.heal();
         return IntStream.range(0, size).mapToObj(i -> "M" + i).toList();
     }
@@ -229,7 +373,60 @@ class StandbyHandOverTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aFailoverAfterTheFirstCommitOfACycleLosesNoJob(int size) {
-        List<String> standbys = ring(size);
+        failOverAfterTheFirstCommit(ring(size));
+    }
+
+    @Test
+    void keptMessagesHaveTheirIdsAndSchedulesAndPushNoJobOut() {
+        List<String> both = List.of("more.0.", "more.1.");
+        List<String> standbys = ring(
+                2,
+                ",'max_msgs':3,'allow_msg_schedules':true",
+                () -> both.forEach(prefix -> {
+                    west.json(prefix + "id", "x", "Nats-Msg-Id", "a");
+                    west.json(
+                            prefix + "plan",
+                            "x",
+                            "Nats-Schedule",
+                            "@every 1h",
+                            "Nats-Schedule-Target",
+                            prefix + "fired");
+                }));
+        failOverAfterTheFirstCommit(standbys);
+        assertThat(standbys).map(east::messages).containsExactlyInAnyOrder(3L, 4L);
+        assertThat(both)
+                .allMatch(prefix ->
+                        east.json(prefix + "id", "x", "Nats-Msg-Id", "a").has("duplicate"));
+        assertThat(standbys)
+                .allMatch(
+                        name -> machine(eastRegion, name).features().schedules().size() == 1);
+    }
+
+    @Test
+    void aCycleThatNeverPausesStagesABoundedAmount() {
+        List<String> standbys = ring(2, ",'max_msgs':20", () -> {});
+        String payload = "x".repeat(5_000);
+        west.client.subscribe(
+                "jobs",
+                job -> west.client.publish(job.reply(), null, new byte[0], "+TERM".getBytes(StandardCharsets.UTF_8)));
+        for (int i = 0; i < 2; i++) {
+            west.client.publish(
+                    "$JS.API.CONSUMER.MSG.NEXT.Q" + i + ".c",
+                    "jobs",
+                    new byte[0],
+                    "100000".getBytes(StandardCharsets.UTF_8));
+        }
+        for (int i = 0; i < 12_000; i++) {
+            west.client.publish("job." + i % 2, null, new byte[0], payload.getBytes(StandardCharsets.UTF_8));
+            regions.run(SECOND / 1_000);
+        }
+        assertThat(standbys).map(east::messages).allMatch(count -> count < 1_000);
+        assertThat(east.info("M0").at("/failover/error").asText()).contains("without a pause");
+        regions.run(30 * SECOND);
+        assertThat(payloads(eastRegion, "M0")).hasSameSizeAs(payloads(westRegion, "Q0"));
+    }
+
+    private void failOverAfterTheFirstCommit(List<String> standbys) {
         for (int i = 0; i < 20_000 && standbys.stream().noneMatch(this::hasGivenUpItsJob); i++) {
             regions.run(SECOND / 1_000);
         }

@@ -221,9 +221,7 @@ class StandbyStateTest extends TestingFailover {
             value = {
                 "MSG.DELETE|{'seq':3}|1 2 4 5",
                 "MSG.DELETE|{'seq':4,'no_erase':true}|1 2 3 5",
-                "PURGE|{'filter':'s.a','keep':1}|1 2 5",
-                "PURGE|{'seq':4}|1 2 4 5",
-                "PURGE|{}|1 2"
+                "PURGE|{'filter':'s.a','keep':1}|1 2 5"
             })
     void aDeletionReachesAStandbyWithHistoryAfterTheOriginsRestart(String request, String body, String kept) {
         mirrored("S", ",'max_msgs':3");
@@ -248,6 +246,32 @@ class StandbyStateTest extends TestingFailover {
         IntStream.rangeClosed(1, count).forEach(i -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + i + "}"));
         restartOriginAndHeal();
         assertThat(east.messages("M")).isZero();
+    }
+
+    @Test
+    void aStandbyWithLongerLimitsSurvivesAMistakenPurge() {
+        mirrored("S", ",'max_msgs':3");
+        publish(west, 1, 2);
+        settle();
+        west.ok("STREAM.PURGE.S", "");
+        restartOriginAndHeal();
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyWithoutHistorySaysWhenItHasMissedAnErasure(boolean erase) {
+        mirrored("S", "");
+        String prefix = "s." + "x".repeat(Deletions.MAX_BYTES / 150);
+        IntStream.range(0, 200).forEach(i -> west.json(prefix + i, "x"));
+        settle();
+        regions.cut(eastRegion);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':1,'no_erase':" + !erase + "}");
+        IntStream.range(1, 200).forEach(i -> west.ok("STREAM.PURGE.S", "{'filter':'" + prefix + i + "'}"));
+        restartOriginAndHeal();
+        assertThat(east.messages("M")).isZero();
+        assertThat(east.info("M").at("/failover/error").asText().contains("missed more erasures"))
+                .isEqualTo(erase);
     }
 
     private void restartOriginAndHeal() {
@@ -324,8 +348,7 @@ class StandbyStateTest extends TestingFailover {
         }
         west.consumer("S", "c", "");
         settle();
-        west.ok("STREAM.UPDATE.S", config("S", "'subjects':['s.>'],'max_msgs':5000"));
-        settle();
+        west.ok("STREAM.PURGE.S", "{'seq':5001}");
         west.ok("STREAM.PURGE.S", "{'filter':'s.0'}");
         settle();
         assertThat(east.messages("M")).isEqualTo(7_500);

@@ -1,7 +1,10 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.state.cut.Receivers;
+import io.penstock.jetstream.state.cut.Receivers.Receiver;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.List;
 
 /** What an origin answers to a {@link CutRequest}. */
 sealed interface CutAnswer {
@@ -35,19 +38,30 @@ sealed interface CutAnswer {
      * @param bytes of all the cut's messages
      * @param emptyBytes what an empty message counts for at the origin
      * @param stateBytes the heap of the origin's state beside its store
+     * @param progress in urgent cuts, changes whenever the origin hands a message over
+     * @param receivers those since the standby's last cut
      */
     record Offer(
-            long heldNanos, long id, Provenance origin, long newMessages, long bytes, long emptyBytes, long stateBytes)
+            long heldNanos,
+            long id,
+            Provenance origin,
+            long newMessages,
+            long bytes,
+            long emptyBytes,
+            long stateBytes,
+            long progress,
+            List<Receiver> receivers)
             implements CutAnswer {
         @Override
         public byte[] encode() {
             ByteWriter out =
                     origin.write(new ByteWriter(96).u8('O').varint(heldNanos).int64(id));
-            return out.varint(newMessages)
+            out.varint(newMessages)
                     .varint(bytes)
                     .varint(emptyBytes)
                     .varint(stateBytes)
-                    .toBytes();
+                    .int64(progress);
+            return Receivers.write(receivers, out).toBytes();
         }
     }
 
@@ -62,7 +76,9 @@ sealed interface CutAnswer {
                         in.varint(),
                         in.varint(),
                         in.varint(),
-                        in.varint());
+                        in.varint(),
+                        in.hasMore() ? in.int64() : 0,
+                        in.hasMore() ? Receivers.read(in) : List.of());
             default -> new Preparing();
         };
     }

@@ -17,6 +17,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Takes the cuts of one standby on its origin's leader, and remembers which of them the standby has. Owned by the loop. */
@@ -41,8 +42,8 @@ final class CutFeed {
     private final long session;
     private final RemovalLog removals;
 
-    /** Up to this sequence, the scan may take a forgotten deletion for the work of a limit; else 0. */
-    private final long missedUpTo;
+    /** The scan takes a forgotten deletion for the work of a limit, so the first cut reports it. */
+    private final Map<String, Long> missed;
 
     /** The cut that the standby has. Each of these three may be null. */
     private Cut base;
@@ -67,8 +68,8 @@ final class CutFeed {
         this.removals = Cut.removalsOf(machine).open(first.last());
         Deletions deletions = machine.features().deletions();
         // Without a cut of this origin, the standby's count may be that of another stream.
-        deletions.replay(first.cut() == 0 ? 0 : first.deletions(), removals);
-        this.missedUpTo = first.deletions() < deletions.forgotten() ? first.last() : 0;
+        deletions.replay(first.cut() == 0 || first.deletions() == CutRequest.UNKNOWN ? 0 : first.deletions(), removals);
+        this.missed = deletions.missed(first.deletions(), first.last());
         this.knownLast = first.last();
         this.scanning = true;
         stream.account().inSlices(this::scan);
@@ -197,7 +198,7 @@ final class CutFeed {
                         base,
                         machine,
                         removed,
-                        base == null ? missedUpTo : 0,
+                        base == null ? missed : Map.of(),
                         request.lastId(),
                         request.allConsumers()));
         offered = new Offered(cut, removed.length, reader);
@@ -208,7 +209,9 @@ final class CutFeed {
                 reader.messages(),
                 store.bytes(),
                 store.sizeOf(0, 0, 0),
-                machine.memoryBytes() - store.memoryBytes());
+                machine.memoryBytes() - store.memoryBytes(),
+                request.urgent() ? HandOvers.progress(machine) : 0,
+                machine.features().receivers().since(request.receivers()));
     }
 
     /** Never 0. */

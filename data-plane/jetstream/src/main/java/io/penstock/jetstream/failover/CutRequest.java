@@ -12,6 +12,7 @@ import io.penstock.protocol.binary.ByteWriter;
  * @param lastId the sequence up to which it has the message ids
  * @param urgent whether the cut must follow all that the origin has begun to write, and must not wait for a change
  * @param deletions how many deletions the origin had recorded at the standby's last cut
+ * @param receivers the same for its hand-overs
  */
 record CutRequest(
         String standby,
@@ -21,11 +22,14 @@ record CutRequest(
         long lastId,
         boolean allConsumers,
         boolean urgent,
-        long deletions) {
+        long deletions,
+        long receivers) {
+    /** The counts of a standby that has no cut yet, or is of cluster version 12. */
+    static final long UNKNOWN = Long.MAX_VALUE;
 
     ByteWriter write(ByteWriter out) {
         out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);
-        return out.bool(allConsumers).bool(urgent).varint(deletions);
+        return out.bool(allConsumers).bool(urgent).varint(deletions).varint(receivers);
     }
 
     static CutRequest read(ByteReader in) {
@@ -37,6 +41,7 @@ record CutRequest(
                 in.varint(),
                 in.bool(),
                 in.bool(),
-                in.hasMore() ? in.varint() : 0);
+                in.hasMore() ? in.varint() : UNKNOWN,
+                in.hasMore() ? in.varint() : UNKNOWN);
     }
 }

@@ -17,6 +17,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
@@ -93,8 +94,8 @@ final class CutTaker {
                 // It makes room, so it must pass while the disk is full.
                 stream.group().propose(machine.account(), trim, next);
             }
-        } else if (handOvers.obstacle() != null && !urgency.onlyStages()) {
-            round.fail(handOvers.obstacle());
+        } else if (handOvers.obstacle(urgency) != null) {
+            round.fail(handOvers.obstacle(urgency));
         } else {
             ask(round, urgency);
         }
@@ -114,9 +115,14 @@ final class CutTaker {
                 Cut.lastIdOf(machine),
                 allConsumers,
                 urgency != Urgency.NONE,
-                state.deletionsSeen());
+                seen(StateKind.DELETIONS),
+                seen(StateKind.RECEIVERS));
         Asked asked = new Asked(round, urgency, request, loop.now());
         round.ask(FailoverService.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
+    }
+
+    private long seen(StateKind kind) {
+        return state.config() == null ? CutRequest.UNKNOWN : state.seen(kind);
     }
 
     private void answered(Asked asked, ByteReader answer) {
@@ -132,6 +138,10 @@ final class CutTaker {
                     round.end(null);
                 }
             }
+            case CutAnswer.Offer offer
+            when !handOvers.mayFetch(offer) ->
+                round.fail(
+                        "streams pass messages to each other without a pause; pause their consumers for some seconds");
             case CutAnswer.Offer offer -> {
                 offeredAt = asked.time + offer.heldNanos();
                 transferring = true;
@@ -143,7 +153,7 @@ final class CutTaker {
                             pageSize,
                             asked.request.last(),
                             offer,
-                            cut -> admit(round, asked.request, asked.urgency, cut));
+                            cut -> admit(round, asked.request, asked.urgency, offer, cut));
                     fetch.start();
                 });
             }
@@ -182,7 +192,7 @@ final class CutTaker {
         }
     }
 
-    private void admit(Round round, CutRequest request, Urgency urgency, byte[] cut) {
+    private void admit(Round round, CutRequest request, Urgency urgency, CutAnswer.Offer offer, byte[] cut) {
         ByteReader in = new ByteReader(cut);
         var _ = CutHead.read(in);
         CutConsumers consumers = CutConsumers.read(in);
@@ -194,7 +204,8 @@ final class CutTaker {
         }
         Runnable commit =
                 () -> takePlaces(round, changed, refused -> commit(round, request, refused, StatePart.split(cut)));
-        handOvers.await(round, urgency, changed, consumers.obsolete(machine.consumerTable()), commit);
+        handOvers.await(
+                round, urgency, offer.receivers(), changed, consumers.obsolete(machine.consumerTable()), commit);
     }
 
     /** Takes room for the new consumers. One that the account has no room for must not hold up the messages. */

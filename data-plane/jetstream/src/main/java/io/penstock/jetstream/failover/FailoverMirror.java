@@ -16,7 +16,10 @@ import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -203,8 +206,9 @@ public final class FailoverMirror implements MirrorFeed {
 
     /** Call it when the round ends. A standby that has stopped for good does not count as one any more. */
     LetterReply answerToSender(Urgency asked, String error) {
-        if (asked.onlyStages() && handOvers.staged() != null) {
-            return LetterReply.ok(handOvers.staged().encode());
+        WaitingCut staged = handOvers.staged();
+        if (staged != null && (asked.onlyStages() || staged.receivers().isEmpty())) {
+            return LetterReply.ok(staged.encode());
         }
         if (!error.isEmpty() && state.stopped().isEmpty()) {
             return LetterReply.refused(error);
@@ -254,7 +258,23 @@ public final class FailoverMirror implements MirrorFeed {
                 state.missingConsumers().size(),
                 !state.stopped().isEmpty(),
                 error,
-                hasCut ? CutConfig.promoted(machine.config(), state.config()) : null);
+                hasCut ? withRoomForKept(CutConfig.promoted(machine.config(), state.config())) : null);
+    }
+
+    /** Raises a limit that the kept messages pass, or they would push out jobs of the last cut. */
+    private StreamConfig withRoomForKept(StreamConfig config) {
+        if (state.kept().orElse(0) <= state.cut().last() || config.discard() != DiscardPolicy.OLD) {
+            return config;
+        }
+        StreamState held = machine.store().state();
+        return config.toBuilder()
+                .maxMsgs(raised(config.maxMsgs(), held.messages()))
+                .maxBytes(raised(config.maxBytes(), held.bytes()))
+                .build();
+    }
+
+    private static long raised(long limit, long held) {
+        return limit > 0 && held > limit ? limit + held : limit;
     }
 
     /** Fills the object {@code failover} of the stream's info. */
@@ -288,6 +308,10 @@ public final class FailoverMirror implements MirrorFeed {
         }
         if (state.gap() > 0) {
             return "the mirror lacks " + state.gap() + " of its origin's earlier messages" + REPLACE;
+        }
+        if (state.mayHoldErased()) {
+            return "the mirror has missed more erasures than its origin remembers, so it may still store erased messages"
+                    + REPLACE;
         }
         return state.mayHoldDeleted(machine.store())
                 ? "the mirror has missed more deletions than its origin remembers, so its extra history may have deleted messages"

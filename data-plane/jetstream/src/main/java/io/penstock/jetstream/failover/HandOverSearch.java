@@ -1,7 +1,6 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.consumer.deadletter.GrowingTimeout;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;

@@ -12,6 +12,10 @@ enum Urgency {
     /** The same, and a promotion keeps the staged messages. */
     KEEP;
 
+    boolean servesSender() {
+        return this == HAND_OVER || onlyStages();
+    }
+
     boolean onlyStages() {
         return this == STAGE || this == KEEP;
     }

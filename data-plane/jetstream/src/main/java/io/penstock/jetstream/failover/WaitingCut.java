@@ -1,5 +1,6 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
@@ -9,10 +10,11 @@ import java.util.stream.Stream;
  * A staged cut in which the origin has handed messages over to other streams.
  *
  * @param mark equal in two cuts of a standby if its origin handed nothing over between them
- * @param receivers the standbys that must have those messages first
+ * @param receivers the standbys that must have those messages first; empty if the cut only waits in a {@link RedriveWait},
+ *     and a promotion keeps its messages
  */
 record WaitingCut(long mark, List<String> receivers) {
-    private static final String WAITS = "it waits until dead letters or sourced jobs have reached the mirror ";
+    private static final String WAITS = LetterRequest.ForFailover.WAITS;
 
     /** Names the standby at the end of a chain of waits. */
     static String cause(String standby, String error) {

@@ -3,8 +3,8 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.RemovalLogs;
-import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.ExpiryIndex;
@@ -129,11 +129,16 @@ public final class Cut {
      * Freezes the difference from an earlier cut. Call it in the turn that took this one.
      *
      * @param base null when the standby has no cut of this leader
-     * @param missedUpTo see {@link StandbyState#MISSED_DELETIONS}; 0 when none were missed
+     * @param missed see {@link Deletions#missed}
      * @param lastId see {@link #lastIdOf}
      */
     public Supplier<byte[]> since(
-            Cut base, StreamMachine stream, byte[] removals, long missedUpTo, long lastId, boolean allConsumers) {
+            Cut base,
+            StreamMachine stream,
+            byte[] removals,
+            Map<String, Long> missed,
+            long lastId,
+            boolean allConsumers) {
         String lastMessageId = stream.messages().lastMessageId();
         Consumer<ByteWriter> ids = stream.intake().dedupe().freezeAfter(lastId);
         byte[] unfinished = unfinished(stream);
@@ -159,10 +164,8 @@ public final class Cut {
                 frozen.accept(encoded);
                 out.text(kind.name()).varint(encoded.length()).raw(encoded);
             });
-            if (missedUpTo > 0) {
-                out.text(StandbyState.MISSED_DELETIONS)
-                        .block(new ByteWriter(10).varint(missedUpTo).toBytes());
-            }
+            missed.forEach((name, last) ->
+                    out.text(name).block(new ByteWriter(10).varint(last).toBytes()));
             return out.text(UNFINISHED).block(unfinished).toBytes();
         };
     }

@@ -3,10 +3,12 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.OriginTerm;
+import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.MessageBytes;
+import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.state.source.SkippedSequences;
@@ -17,6 +19,7 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
@@ -41,6 +44,7 @@ public final class CutRecord {
     private static final int COMMIT_V2 = 8;
     private static final int KEEP = 9;
     private static final int RECORD_DELETIONS = 10;
+    private static final int RECEIVER = 11;
 
     private CutRecord() {}
 
@@ -69,6 +73,11 @@ public final class CutRecord {
     /** Makes an origin record its deletions from now on. */
     public static byte[] recordDeletions(long stream) {
         return begin(stream, RECORD_DELETIONS).toBytes();
+    }
+
+    /** Adds one of an origin's {@link Receivers}. */
+    public static byte[] receiver(long stream, String name, boolean redriven) {
+        return begin(stream, RECEIVER).text(name).bool(redriven).toBytes();
     }
 
     /** Stages a part of a large cut. */
@@ -122,6 +131,11 @@ public final class CutRecord {
         int operation = in.u8();
         if (operation == RECORD_DELETIONS) {
             stream.features().deletions().begin();
+            stream.messages().touched();
+            return ApplyResult.Status.DONE;
+        }
+        if (operation == RECEIVER) {
+            stream.features().receivers().add(in.text(), in.bool());
             stream.messages().touched();
             return ApplyResult.Status.DONE;
         }
@@ -308,17 +322,31 @@ public final class CutRecord {
                     .resumeCopies(
                             standby.history().messages() > 0 ? standby.cut().first() - 1 : 0, finalCut);
             wake(stream, standby);
-            if (kept > standby.cut().last() && stream.config().allowMsgTtl()) {
-                ExpiryIndex expiry = stream.messages().expiry();
-                expiry.unread(
-                        expiry.firstUnread() > 0
-                                ? expiry.firstUnread()
-                                : standby.cut().last() + 1,
-                        kept);
-            }
+            adopt(stream, standby.cut().last() + 1, kept);
         }
         standby.promoted();
         return obeyed;
+    }
+
+    /** Notes the ids, TTLs and schedules of staged messages that are kept. A record cannot wait for archived ones. */
+    private static void adopt(StreamMachine stream, long from, long to) {
+        StreamStore store = stream.store();
+        long archived = Math.min(to, stream.archive().lastSequence());
+        if (archived >= from && stream.config().allowMsgTtl()) {
+            ExpiryIndex expiry = stream.messages().expiry();
+            expiry.unread(expiry.firstUnread() > 0 ? expiry.firstUnread() : from, archived);
+        }
+        for (long s = store.nextSequence(SubjectFilter.ALL, Math.max(from, archived + 1));
+                s != 0;
+                s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
+            StoredMessage message = store.load(s);
+            long time = message.timestampNanos();
+            PublishHeaders headers = stream.intake().restored(s, time, message.headers(), time);
+            if (stream.config().allowMsgSchedules()) {
+                long replaced = s == 1 ? 0 : store.lastSequence(SubjectFilter.of(message.subject()), s - 1);
+                stream.features().schedules().follow(headers, s, time, replaced, 0);
+            }
+        }
     }
 
     private static void dropAbove(StreamMachine stream, long sequence) {
@@ -332,8 +360,9 @@ public final class CutRecord {
         FeatureState features = stream.features();
         features.positions().clear();
         for (StateKind kind : Cut.DORMANT) {
-            // A newer origin sends its deletions also to a cluster whose older nodes would ignore them.
-            boolean known = kind != StateKind.DELETIONS || standby.kept().isPresent();
+            // A newer origin sends these kinds also to a cluster whose older nodes would ignore them.
+            boolean known = (kind != StateKind.DELETIONS && kind != StateKind.RECEIVERS)
+                    || standby.kept().isPresent();
             byte[] encoded = known ? standby.dormant(kind.name()) : null;
             // Schemas that were bound to the standby stay, because the control plane counts their generations.
             if (encoded != null && !features.has(kind)) {

@@ -3,6 +3,7 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.cut.Deletions;
+import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
@@ -29,6 +30,7 @@ public final class FeatureState {
     private final ProducerSequences producers = new ProducerSequences();
     private final StandbyState standby = new StandbyState();
     private final Deletions deletions = new Deletions();
+    private final Receivers receivers = new Receivers();
     private final RecentPublishes recent = new RecentPublishes();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
@@ -49,6 +51,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
+            case RECEIVERS -> receivers.exists();
             case DELETIONS -> deletions.exists();
             case STANDBY -> standby.exists();
             case SCHEMAS -> schemas.exists();
@@ -64,6 +67,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
+            case RECEIVERS -> receivers;
             case DELETIONS -> deletions;
             case STANDBY -> standby;
             case SCHEMAS -> schemas;
@@ -118,6 +122,10 @@ public final class FeatureState {
             mqtt = new MqttSessionTable(store, remover);
         }
         return mqtt;
+    }
+
+    public Receivers receivers() {
+        return receivers;
     }
 
     public Deletions deletions() {

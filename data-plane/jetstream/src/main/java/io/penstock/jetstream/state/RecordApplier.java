@@ -273,8 +273,7 @@ public final class RecordApplier {
         long below = in.varint();
         long keep = in.varint();
         long from = in.hasMore() ? in.varint() : 0;
-        boolean requested = in.hasMore() && in.bool();
-        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), below, keep, from, requested));
+        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), below, keep, from));
     }
 
     private static ApplyResult putConsumer(StreamConsumers consumers, long now, ByteReader in) {

@@ -10,7 +10,7 @@ package io.penstock.jetstream.state;
  * Numbers are varints, the type is one byte; length counts what follows it. A record's time is the entry's time plus its
  * position in the entry, in nanoseconds.
  *
- * <p>A sliced {@code PURGE} has one more varint, the sequence where its search may begin. Nothing below it
+ * <p>A sliced {@code PURGE} ends with one more varint, the sequence where its search may begin. Nothing below it
  * matches any more, so a release that ignores it reaches the same state. A {@code TICK} without a limit, as 0.1.0 wrote
  * it, removes up to 10,000 messages.
  */
@@ -23,7 +23,7 @@ public enum RecordType {
     STREAM_DELETE(3),
     /** Stores a message. Body: subject, length of headers, headers, payload. */
     PUBLISH(4),
-    /** Removes messages. Body: count, patterns; sequence below which; how many to keep; optionally, where to begin and whether a client asked. */
+    /** Removes messages. Body: count, patterns; sequence below which; how many to keep. */
     PURGE(5),
     /** Stores consecutive messages of a fast batch, each on its own. Body: see {@link FastBatchRecord}. */
     PUBLISH_FAST(20),

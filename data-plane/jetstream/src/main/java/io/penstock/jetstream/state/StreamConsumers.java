@@ -157,6 +157,10 @@ final class StreamConsumers {
         noteChanged(state);
         stream.touched();
         stream.events().consumerRemoved(state);
+        String receiver = ConsumerRules.sourcedBy(state.config());
+        if (receiver != null && stream.features().deletions().exists()) {
+            stream.features().receivers().add(receiver, false);
+        }
         if (state.config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             retention.flowControlledRemoved();
         }

@@ -163,10 +163,8 @@ public final class StreamMachine implements Checkpointed {
     }
 
     /** The same when nothing below {@code from} matches; with {@code from} above 0, {@code keep} must be 0. */
-    public long purge(SubjectFilter filter, long belowSequence, long keep, long from, boolean requested) {
-        return from == 0
-                ? messages.purge(filter, belowSequence, keep, requested)
-                : messages.purgeRange(filter, from, belowSequence - 1);
+    public long purge(SubjectFilter filter, long belowSequence, long keep, long from) {
+        return from == 0 ? purge(filter, belowSequence, keep) : messages.purgeRange(filter, from, belowSequence - 1);
     }
 
     /** Removes up to {@link #EXPIRED_PER_TICK} messages that have come to their end by {@code now}. */

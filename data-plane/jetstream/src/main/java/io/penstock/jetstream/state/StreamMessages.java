@@ -180,11 +180,6 @@ final class StreamMessages {
      * message gets that sequence, as nats-server has it.
      */
     long purge(SubjectFilter filter, long belowSequence, long keep) {
-        return purge(filter, belowSequence, keep, false);
-    }
-
-    /** @param requested whether a client asked for it */
-    long purge(SubjectFilter filter, long belowSequence, long keep, boolean requested) {
         long first = store.state().firstSequence();
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
@@ -193,7 +188,7 @@ final class StreamMessages {
         long last = store.state().lastSequence();
         if (purged > 0 && (!removals.isEmpty() || features.deletions().exists())) {
             long below = keep == 0 ? belowSequence : store.nextSequence(filter, 1);
-            notePurge(filter, first, below <= 0 ? last : below - 1, requested);
+            notePurge(filter, first, below <= 0 ? last : below - 1);
         }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
@@ -209,8 +204,9 @@ final class StreamMessages {
         return purged;
     }
 
-    private void notePurge(SubjectFilter filter, long from, long to, boolean requested) {
-        if (requested || !filter.isAll()) {
+    /** A purge without a filter counts as a limit, so that extra history survives a mistaken one. */
+    private void notePurge(SubjectFilter filter, long from, long to) {
+        if (!filter.isAll()) {
             long end = Math.min(to, store.state().lastSequence());
             features.deletions().add(config, Removal.Cause.DELETED, from, end, filter);
             removals.removed(Removal.Cause.DELETED, from, end, filter);
@@ -236,7 +232,7 @@ final class StreamMessages {
         long purged = store.purgeRange(filter, from, to);
         dropSchedules(scheduled, from, to);
         if (purged > 0) {
-            notePurge(filter, from, to, true);
+            notePurge(filter, from, to);
             events.purged();
         }
         return purged;

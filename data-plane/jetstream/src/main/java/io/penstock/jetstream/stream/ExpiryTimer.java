@@ -154,7 +154,7 @@ final class ExpiryTimer {
             // The times are unknown, so expiry waits.
         }
         if (below > machine.store().state().firstSequence()) {
-            new PurgeRecord(SubjectFilter.ALL, below, 0, 0, false).propose(group, machine, this::purged);
+            new PurgeRecord(SubjectFilter.ALL, below, 0, 0).propose(group, machine, this::purged);
         } else {
             waitForClock();
         }
@@ -206,7 +206,7 @@ final class ExpiryTimer {
         long sliceEnd = backlogSliceEnd(now);
         purging = sliceEnd > 0;
         if (purging) {
-            new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0, false).propose(group, machine, this::purged);
+            new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0).propose(group, machine, this::purged);
         } else if (machine.isVolatile()) {
             machine.expire(now);
             ticked(now);

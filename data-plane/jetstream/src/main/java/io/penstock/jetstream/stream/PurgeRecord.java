@@ -15,9 +15,8 @@ import java.util.List;
  *
  * @param from nothing below this sequence matches, or 0. It only shortens the search, so a node of the previous release,
  *     which does not read it, reaches the same state
- * @param requested whether a client asked for it. A standby may keep what a limit purges
  */
-public record PurgeRecord(SubjectFilter filter, long below, long keep, long from, boolean requested) {
+public record PurgeRecord(SubjectFilter filter, long below, long keep, long from) {
 
     private static final int SLICE = 1_000;
     private static final int SLICE_OF_FEW_SUBJECTS = 4_000;
@@ -31,7 +30,7 @@ public record PurgeRecord(SubjectFilter filter, long below, long keep, long from
     /** Applies it through the log, or at once when the stream's messages are in memory only. */
     public void propose(GroupContext group, StreamMachine stream, Waiter waiter) {
         if (stream.isVolatile()) {
-            waiter.applied(new ApplyResult.Count(stream.purge(filter, below, keep, from, requested)));
+            waiter.applied(new ApplyResult.Count(stream.purge(filter, below, keep, from)));
             return;
         }
         group.propose(RecordType.PURGE, stream.id(), write(new ByteWriter(64)).toBytes(), waiter);
@@ -43,8 +42,8 @@ public record PurgeRecord(SubjectFilter filter, long below, long keep, long from
         body.varint(patterns.size());
         patterns.forEach(body::latin);
         body.varint(below).varint(keep);
-        if (from > 0 || requested) {
-            body.varint(from).bool(requested);
+        if (from > 0) {
+            body.varint(from);
         }
         return body;
     }

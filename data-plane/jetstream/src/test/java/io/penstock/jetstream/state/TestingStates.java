@@ -62,6 +62,11 @@ public final class TestingStates {
             case MQTT_SESSIONS ->
                 mqtt(new MqttRecord.Attach("c", new MqttOwner("n1", 1), false, 3600, new byte[] {7}, 5, 10))
                         .andThen(mqtt(new MqttRecord.Dropped(MqttDrop.DEAD_LETTER_DISCARDED, 3)));
+            case RECEIVERS ->
+                stream -> {
+                    stream.features().receivers().add("DEAD", false);
+                    apply(stream, TestingRecords.publish(subject + "g", ""));
+                };
             case DELETIONS ->
                 stream -> {
                     stream.features().deletions().begin();

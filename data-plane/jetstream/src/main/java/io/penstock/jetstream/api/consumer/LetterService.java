@@ -5,6 +5,7 @@ import io.penstock.jetstream.api.request.Immediate;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
@@ -12,7 +13,10 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.Selection;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
@@ -53,7 +57,7 @@ public final class LetterService {
                     "stream " + name + " is offline: " + stream.machine().failure()));
         } else {
             switch (LetterRequest.read(new ByteReader(call.body()))) {
-                case LetterRequest.Store _
+                case LetterRequest.Store _, LetterRequest.Delete _
                 when stream.account().role(stream.machine().config()).yields() ->
                     reply.accept(LetterReply.refused("stream " + name + " is failing over to another region"));
                 case LetterRequest.Store store -> store(stream, store, reply);
@@ -64,7 +68,7 @@ public final class LetterService {
                 }
                 case LetterRequest.Delete delete -> {
                     if (isMeant(stream, delete.selection(), reply)) {
-                        delete(stream, delete.selection().sequences(), reply);
+                        delete(stream, delete, reply);
                     }
                 }
                 case LetterRequest.Routes routes -> reply.accept(routes(stream, routes));
@@ -76,12 +80,28 @@ public final class LetterService {
     }
 
     private static boolean isMeant(StreamLeader stream, Selection selection, Consumer<LetterReply> reply) {
-        if (selection.identity().isEmpty() || selection.identity().equals(stream.identity())) {
+        if (selection.identity().isEmpty()
+                || selection.identity().equals(stream.identity())
+                || continues(stream, selection)) {
             return true;
+        }
+        if (StreamRole.of(stream.machine().config()).isStandby()) {
+            // Its promotion is announced, but not applied yet.
+            reply.accept(LetterReply.refused("stream " + stream.name() + " is still a mirror"));
+            return false;
         }
         String error = "stream " + stream.name() + " has been made anew since the redrive began";
         reply.accept(new LetterReply(LetterReply.Status.RECREATED, error, Headers.NONE));
         return false;
+    }
+
+    /** Whether the stream has replaced the selected one in a failover, and has used none of the selected sequences again. */
+    private static boolean continues(StreamLeader stream, Selection selection) {
+        StandbyState past = stream.machine().features().standby();
+        long skipped = SkippedSequences.of(stream.machine().config()).last();
+        return !past.takesCuts()
+                && past.origin().equals(selection.identity())
+                && selection.last() <= Math.max(past.cut().last(), skipped);
     }
 
     private static void store(StreamLeader stream, LetterRequest.Store store, Consumer<LetterReply> reply) {
@@ -121,12 +141,16 @@ public final class LetterService {
         }
     }
 
-    private static void delete(StreamLeader stream, List<Long> sequences, Consumer<LetterReply> reply) {
+    private static void delete(StreamLeader stream, LetterRequest.Delete request, Consumer<LetterReply> reply) {
         String refusal = deleteRefusal(stream.machine().config());
         if (refusal != null) {
             reply.accept(LetterReply.refused(refusal));
             return;
         }
+        if (!request.uncopied().isEmpty()) {
+            ReceiverNotes.write(stream.group(), stream.machine(), request.uncopied(), true);
+        }
+        List<Long> sequences = request.selection().sequences();
         int[] open = {sequences.size()};
         for (long sequence : sequences) {
             Immediate.propose(

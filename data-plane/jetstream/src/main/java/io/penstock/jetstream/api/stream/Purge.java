@@ -45,7 +45,7 @@ final class Purge implements SlicedRequest.Work {
         this.call = call;
         this.stream = stream;
         this.filter = filter;
-        this.whole = new PurgeRecord(filter, below, keep, 0, true);
+        this.whole = new PurgeRecord(filter, below, keep, 0);
         StreamState state = stream.machine().store().state();
         this.small = isSmall(stream.machine().store(), state);
         this.from = Math.max(1, state.firstSequence());
@@ -130,7 +130,7 @@ final class Purge implements SlicedRequest.Work {
             from = end + 1;
             return Next.STEP;
         }
-        PurgeRecord slice = new PurgeRecord(filter, end + 1, 0, from, true);
+        PurgeRecord slice = new PurgeRecord(filter, end + 1, 0, from);
         from = end + 1;
         return propose(slice, false, request);
     }

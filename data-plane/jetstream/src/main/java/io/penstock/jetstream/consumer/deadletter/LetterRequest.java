@@ -59,11 +59,16 @@ public sealed interface LetterRequest {
         }
     }
 
-    /** Deletes the selected messages. */
-    record Delete(Selection selection) implements LetterRequest {
+    /**
+     * Deletes the selected messages.
+     *
+     * @param uncopied the stream that has got them, if a standby of it may lack them; else empty
+     */
+    record Delete(Selection selection, String uncopied) implements LetterRequest {
         @Override
         public void write(ByteWriter out) {
             selection.write(out.u8('D'));
+            out.text(uncopied);
         }
     }
 
@@ -83,6 +88,10 @@ public sealed interface LetterRequest {
     /** A request to the origin of a failover mirror, or to the mirror. The package {@code failover} reads its body. */
     record ForFailover(byte[] body) implements LetterRequest {
         public static final int COPY_NOW = 'N';
+
+        /** Begins the refusal of a standby that waits for another. */
+        public static final String WAITS =
+                "it waits until dead letters, redriven or sourced jobs have reached the mirror ";
 
         /** Asks a standby to copy what its origin has now. The reply follows when it has. */
         public static LetterRequest copyNow() {
@@ -109,7 +118,7 @@ public sealed interface LetterRequest {
                         in.varint(),
                         (int) in.varint(),
                         in.bool());
-            case 'D' -> new Delete(Selection.read(in));
+            case 'D' -> new Delete(Selection.read(in), in.hasMore() ? in.text() : "");
             case 'F' -> new ForFailover(in.block());
             case 'O' -> new Routes(in.latin(), in.text());
             default -> null;

@@ -145,6 +145,7 @@ final class LetterSender {
         }
         steps.ask(target, new LetterRequest.Store(letters().producer(), subject, batch), reply -> {
             if (reply.stored() > 0) {
+                ReceiverNotes.write(context.group(), context.machine(), target, false);
                 settle(batch.get(reply.stored() - 1).number(), DeadLetter.Outcome.STORED);
             } else {
                 steps.retry(reply.error());

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.Redrive;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.Selection;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -32,7 +33,6 @@ final class RedriveRun {
     private final StreamLookup streams;
     private final Runnable added;
     private final Steps steps;
-    private final GrowingTimeout copyTimeout = new GrowingTimeout();
 
     /** When the rate allows the next batch, by the steady clock. */
     private long nextBatchAt = Long.MIN_VALUE;
@@ -86,6 +86,7 @@ final class RedriveRun {
                     ? context.machine().config()
                     : streams.taking(redrive().subject());
             deleteAfter(
+                    receiver,
                     receiver == null ? List.of() : streams.standbysOf(receiver).toList());
         } else if (!state().taken().isEmpty()) {
             republish();
@@ -162,6 +163,8 @@ final class RedriveRun {
                     .toList();
             steps.ask(target.name(), new LetterRequest.Store(redrive().producer(), subject, batch), reply -> {
                 if (reply.stored() > 0) {
+                    // A promoted copy of this consumer would delete these dead letters.
+                    ReceiverNotes.write(context.group(), context.machine(), target.name(), false);
                     advance(state().handOver(reply.stored()));
                 } else {
                     failed(reply);
@@ -170,39 +173,45 @@ final class RedriveRun {
         });
     }
 
-    /** Lets the receiver's standbys copy the batch first, or a failover could find it in neither stream. */
-    private void deleteAfter(List<String> standbys) {
+    /**
+     * Lets the receiver's standbys copy the batch first, or a failover could find it in neither stream. If one fails, the
+     * redrive goes on, and the standbys of the dead-letter stream wait instead.
+     */
+    private void deleteAfter(StreamConfig receiver, List<String> standbys) {
         if (standbys.isEmpty()) {
-            copyTimeout.reset();
-            delete();
+            delete("");
             return;
         }
-        steps.ask(standbys.getFirst(), LetterRequest.ForFailover.copyNow(), copyTimeout.nanos(), reply -> {
-            if (reply.isOk()) {
-                deleteAfter(standbys.subList(1, standbys.size()));
-            } else {
-                copyTimeout.failed(reply);
-                failed(LetterReply.refused("the dead letters stay until the failover mirror " + standbys.getFirst()
-                        + " has the redriven messages: " + reply.error()));
+        steps.ask(standbys.getFirst(), LetterRequest.ForFailover.copyNow(), reply -> {
+            if (reply.isOk() && reply.body().length == 0) {
+                deleteAfter(receiver, standbys.subList(1, standbys.size()));
+                return;
             }
+            if (reply.error().startsWith(LetterRequest.ForFailover.WAITS)) {
+                // Standbys that wait for each other need a pause to catch up.
+                nextBatchAt = context.loop().steady() + LetterCalls.TIMEOUT_NANOS;
+            }
+            delete(receiver.name());
         });
     }
 
-    private void delete() {
+    private void delete(String uncopied) {
         Selection handedOver = redrive().selection().of(state().taken().subList(0, state().handedOver()));
-        askSource(new LetterRequest.Delete(handedOver), _ -> advance(state().deleted()));
+        askSource(new LetterRequest.Delete(handedOver, uncopied), _ -> advance(state().deleted()));
     }
 
     private void read(Selection selection, long after, int limit, boolean contents, Consumer<LetterPage> done) {
         ConsumerState live = progress.live();
         SubjectFilter subjects = redrive().subject().isEmpty() ? live.filter() : SubjectFilter.ALL;
+        // The other region may not know yet that this stream is promoted.
+        String name = Failover.firstName(context.machine().config());
         askSource(
-                new LetterRequest.Read(selection, context.streamName(), live.name(), subjects, after, limit, contents),
+                new LetterRequest.Read(selection, name, live.name(), subjects, after, limit, contents),
                 reply -> done.accept(LetterPage.decode(reply.body())));
     }
 
     private void askSource(LetterRequest request, Consumer<LetterReply> done) {
-        String source = redrive().selection().stream();
+        String source = context.account().remote().formerNames().resolve(redrive().selection().stream());
         if (streams.exists(source)) {
             steps.ask(source, request, reply -> {
                 if (reply.isOk()) {

@@ -92,10 +92,6 @@ final class Steps {
         calls.ask(stream, request, done);
     }
 
-    void ask(String stream, LetterRequest request, long timeoutNanos, Consumer<LetterReply> done) {
-        calls.ask(stream, request, timeoutNanos, done);
-    }
-
     /** There is nothing to do for now. */
     void rest() {
         busy = false;

@@ -102,7 +102,7 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
                 ByteWriter record =
                         new ByteWriter(64).u8(RecordType.PURGE.code()).varint(stream.id());
                 stream.write(
-                        new PurgeRecord(SubjectFilter.of(subject), 0, 0, 0, true)
+                        new PurgeRecord(SubjectFilter.of(subject), 0, 0, 0)
                                 .write(record)
                                 .toBytes(),
                         0,

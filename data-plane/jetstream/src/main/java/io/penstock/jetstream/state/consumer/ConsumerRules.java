@@ -25,6 +25,8 @@ public final class ConsumerRules {
     /** Marks the consumer through which a failover mirror reads its origin. */
     public static final String FAILOVER_KEY = "_nats.mirror.failover";
 
+    private static final int MAX_STREAM_NAME = 255;
+
     private ConsumerRules() {}
 
     /** Whether a consumer feeds a failover mirror. Retention ignores it, so it neither removes nor keeps messages. */
@@ -33,6 +35,14 @@ public final class ConsumerRules {
                 && consumer.sourcing()
                 && consumer.ackPolicy() == AckPolicy.NONE
                 && consumer.metadata().containsKey(FAILOVER_KEY);
+    }
+
+    /** The stream whose source made this consumer to take jobs, or null. Any client can write that metadata. */
+    public static String sourcedBy(ConsumerConfig consumer) {
+        String name = consumer.ackPolicy() == AckPolicy.FLOW_CONTROL
+                ? consumer.metadata().get("_nats.src.stream")
+                : null;
+        return name == null || name.length() > MAX_STREAM_NAME ? null : name;
     }
 
     /**

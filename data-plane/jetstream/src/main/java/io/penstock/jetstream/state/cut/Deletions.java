@@ -5,10 +5,11 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The latest deletions, erasures and purges that clients asked of an origin. A new leader's scan could not tell them from
+ * The latest deletions, erasures and filtered purges that clients asked of an origin. A new leader's scan could not tell them from
  * the work of limits, which a standby may keep as extra history. A stream records them from its first standby's request on.
  */
 public final class Deletions implements OptionalState {
@@ -20,6 +21,7 @@ public final class Deletions implements OptionalState {
 
     private long count;
     private long forgotten;
+    private long forgottenErasure;
 
     public boolean exists() {
         return entries != null;
@@ -39,15 +41,25 @@ public final class Deletions implements OptionalState {
         if (entries.length() > MAX_BYTES) {
             ByteReader in = reader();
             for (; in.end() - in.position() > MAX_BYTES / 4 * 3; forgotten++) {
-                var _ = Removal.read(in);
+                if (Removal.read(in).cause() == Removal.Cause.ERASED) {
+                    forgottenErasure = forgotten + 1;
+                }
             }
             entries = new ByteWriter(MAX_BYTES).raw(in.array(), in.position(), in.end() - in.position());
         }
     }
 
-    /** How many of the first entries are gone. */
-    public long forgotten() {
-        return forgotten;
+    /**
+     * What a standby has missed for good, as a cut's dormant state.
+     *
+     * @param seen how many entries it has got
+     * @param last its last sequence
+     */
+    public Map<String, Long> missed(long seen, long last) {
+        if (last == 0 || seen >= forgotten) {
+            return Map.of();
+        }
+        return Map.of(seen < forgottenErasure ? StandbyState.MISSED_ERASURES : StandbyState.MISSED_DELETIONS, last);
     }
 
     /** Adds all entries to a log, except the first {@code seen}. */
@@ -68,12 +80,15 @@ public final class Deletions implements OptionalState {
         return new ByteReader(entries.array(), 0, entries.length());
     }
 
-    /** The count comes first, where {@link StandbyState#deletionsSeen} reads it. */
+    /** The count comes first, where {@link StandbyState#seen} reads it. */
     @Override
     public Consumer<ByteWriter> freeze() {
         ByteWriter frozen = new ByteWriter(32).varint(count).varint(forgotten).bool(exists());
         if (exists()) {
             frozen.varint(entries.length()).raw(entries);
+        }
+        if (forgotten > 0) {
+            frozen.varint(forgottenErasure);
         }
         return out -> out.raw(frozen);
     }
@@ -86,6 +101,7 @@ public final class Deletions implements OptionalState {
             byte[] bytes = in.block();
             entries = new ByteWriter(bytes.length + 16).raw(bytes, 0, bytes.length);
         }
+        forgottenErasure = forgotten > 0 ? in.varint() : 0;
     }
 
     @Override

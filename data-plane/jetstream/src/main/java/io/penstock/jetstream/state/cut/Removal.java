@@ -11,7 +11,7 @@ public record Removal(Cause cause, long from, long to, SubjectFilter filter) {
 
     /** The order is part of the log's format. */
     public enum Cause {
-        /** A limit, or unknown. A standby with longer limits keeps these messages. */
+        /** A limit, a purge without a filter, or unknown. A standby with longer limits keeps these messages. */
         DISCARDED,
         DELETED,
         /** The bytes were overwritten too. */

@@ -22,6 +22,9 @@ public final class StandbyState implements OptionalState {
     /** Names the dormant sequence up to which the extra history may have messages that the origin has deleted. */
     public static final String MISSED_DELETIONS = "missed deletions";
 
+    /** The same for messages that the origin has erased, and whose bytes the standby has not overwritten. */
+    public static final String MISSED_ERASURES = "missed erasures";
+
     private static final String KEPT = "kept";
     private static final int FIXED_BYTES = 1_500;
     private static final int ENTRY_BYTES = 120;
@@ -117,9 +120,13 @@ public final class StandbyState implements OptionalState {
         putDormant(KEPT, new ByteWriter(10).varint(sequence).toBytes());
     }
 
-    /** How many {@link Deletions} the origin had recorded at the last cut. */
-    public long deletionsSeen() {
-        return number(StateKind.DELETIONS.name()).orElse(0);
+    /** How many entries the origin's {@link Deletions} or {@link Receivers} had counted at the last cut. */
+    public long seen(StateKind kind) {
+        return number(kind.name()).orElse(0);
+    }
+
+    public boolean mayHoldErased() {
+        return dormant.containsKey(MISSED_ERASURES);
     }
 
     public boolean mayHoldDeleted(StreamStore store) {

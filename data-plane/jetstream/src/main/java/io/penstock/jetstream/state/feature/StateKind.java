@@ -11,6 +11,8 @@ import java.util.List;
  */
 public enum StateKind {
     /** No standby follows an origin that was restored or has lost its messages. */
+    RECEIVERS(11, Transfer.MEMORY_RESTART, Transfer.BACKUP),
+    /** The same holds for these. */
     DELETIONS(10, Transfer.MEMORY_RESTART, Transfer.BACKUP),
     /** A restored standby takes a whole cut. */
     STANDBY(9, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),

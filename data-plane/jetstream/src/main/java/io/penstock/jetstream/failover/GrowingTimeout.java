@@ -1,23 +1,25 @@
-package io.penstock.jetstream.consumer.deadletter;
+package io.penstock.jetstream.failover;
+
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
 
 /** How long to wait for a standby's next cut. With a fixed timeout, a standby whose cuts take longer would never be heard. */
-public final class GrowingTimeout {
+final class GrowingTimeout {
     private static final long MIN_NANOS = 4_000_000_000L;
     private static final long MAX_NANOS = 32_000_000_000L;
 
     private long nanos = MIN_NANOS;
 
-    public long nanos() {
+    long nanos() {
         return nanos;
     }
 
-    public void failed(LetterReply reply) {
+    void failed(LetterReply reply) {
         if (reply.status() == LetterReply.Status.UNANSWERED) {
             nanos = Math.min(2 * nanos, MAX_NANOS);
         }
     }
 
-    public void reset() {
+    void reset() {
         nanos = MIN_NANOS;
     }
 }
