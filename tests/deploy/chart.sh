@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: the Helm chart against a real API server, controller manager and scheduler. No container runs.
-# shellcheck source=tests/deploy/kubernetes.sh
-. "$ROOT/tests/deploy/kubernetes.sh"
+# shellcheck source=tests/deploy/cluster/namespaces.sh
+. "$ROOT/tests/deploy/cluster/namespaces.sh"
 
 prove_chart() {
   install_kubernetes

@@ -1,23 +1,11 @@
 # shellcheck shell=bash
-# Sourced by ./penstock: the chart's pods under runc in three zones behind HAProxy, and the loss of one zone.
-# shellcheck source=tests/deploy/kubernetes.sh
-. "$ROOT/tests/deploy/kubernetes.sh"
+# Sourced by ./penstock: what tenants and operators see of an installation on real kubelets in three zones.
+# shellcheck source=tests/deploy/cluster/kubelets.sh
+. "$ROOT/tests/deploy/cluster/kubelets.sh"
 
-# PENSTOCK_IMAGES names a folder with the images, which are otherwise packaged first.
 prove_zones() {
-  local tool
-  install_kubernetes
-  for tool in runc skopeo umoci haproxy curl; do debian_tool "$tool" "$tool"; done
-  debian_tool nft nftables
-  require mosquitto
-  conda_tool postgresql=18
-  install_go_tools
-  install_browser
-  need_java
-  build_all
-  if [ -z "${PENSTOCK_IMAGES:-}" ]; then
-    "$ROOT/penstock" package images
-    export PENSTOCK_IMAGES=$ROOT/target/release/images
-  fi
+  can_run_kubelets zones || return 0
+  package_for_kubelets
+  install_kubelets
   kubernetes_proof zones
 }

@@ -12,7 +12,6 @@ import {
   helm,
   kubectl,
   list,
-  NAMESPACE,
   pods,
   release,
   report,
@@ -20,7 +19,7 @@ import {
   zoneOf,
   ZONES,
 } from './kubernetes/cluster.ts';
-import { component, isReady, type Labels, type Named, type Pod, portOf, selects } from './kubernetes/objects.ts';
+import { component, isReady, type Labels, type Named, type Pod } from './kubernetes/objects.ts';
 
 const EXAMPLE = join(CHART, '..', 'examples', 'production.yaml');
 const NO_WAIT = { balancerDelaySeconds: 0, broker: { minReadySeconds: 0 } };
@@ -291,45 +290,6 @@ test('it installs, and its pods are admitted and spread over the zones', async (
   const dashboards = await list<Named>(`${CORE}/configmaps?labelSelector=grafana_dashboard`);
   expect(dashboards).toHaveLength(readdirSync(join(root, 'deploy', 'monitoring', 'dashboards')).length);
   expect(kubectl(['get', 'prometheusrule', 'penstock-alerts', '-o', 'jsonpath={..alert}'])).toContain('Penstock');
-});
-
-interface Policy {
-  spec: {
-    podSelector: { matchLabels: Labels };
-    ingress?: { from?: { podSelector?: { matchLabels: Labels } }[]; ports: { port: string | number }[] }[];
-  };
-}
-
-test('the network policies admit the calls between the pods, and of strangers only the public ports', async () => {
-  const policies = await list<Policy>(`/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`);
-  const all = [...new Map((await pods()).map((pod) => [component(pod), pod])).values()];
-  const stranger = { metadata: { name: 'stranger', uid: '', labels: {} } };
-  const reachable = (from: Named) =>
-    all.flatMap((to) => {
-      const own = policies.filter(({ spec }) => selects(spec.podSelector.matchLabels, to));
-      expect(own, component(to)).toHaveLength(1);
-      return (own[0]?.spec.ingress ?? [])
-        .filter(
-          (rule) =>
-            !rule.from || rule.from.some((peer) => peer.podSelector && selects(peer.podSelector.matchLabels, from)),
-        )
-        .flatMap((rule) => rule.ports.map(({ port }) => `${component(to)}:${portOf(to, port)}`));
-    });
-  const open = reachable(stranger).sort();
-  expect(open).toEqual(['broker:4222', 'broker:8883', 'broker:9222', 'control-plane:8080']);
-  const more = all.map((pod) => [
-    component(pod),
-    reachable(pod)
-      .filter((port) => !open.includes(port))
-      .sort(),
-  ]);
-  expect(Object.fromEntries(more)).toEqual({
-    broker: ['account-service:8081', 'broker:6222', 'broker:6322'],
-    'account-service': [],
-    'control-plane': ['account-service:8081', 'billing:8082'],
-    billing: ['account-service:8081'],
-    backup: ['account-service:8081'],
-  });
 });
 
 test('an upgrade takes one node at a time, and no other can be evicted meanwhile', async () => {

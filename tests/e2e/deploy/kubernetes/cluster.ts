@@ -1,4 +1,4 @@
-// A real Kubernetes control plane with one Node in each of three zones, and Helm. It has no kubelet.
+// A real Kubernetes control plane for three zones, and Helm.
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,9 @@ import { answers, certificate, daemon, inHome, once, run, secret, sh } from './m
 import { component, isReady, type Pod } from './objects.ts';
 
 export const CHART = join(root, 'deploy', 'helm', 'penstock');
-export const NAMESPACE = 'messaging';
+const HAS_KUBELETS = Boolean(process.env.PENSTOCK_NODE_TOOLS);
+/** The manual's commands name their namespace. The chart's own proof takes another. */
+export const NAMESPACE = HAS_KUBELETS ? 'penstock' : 'messaging';
 export const ZONES = ['east-a', 'east-b', 'east-c'];
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
 export const CORE = `/api/v1/namespaces/${NAMESPACE}`;
@@ -27,7 +29,7 @@ export async function api<T>(method: string, path: string, body?: object): Promi
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
   const response = await fetch(SERVER + path, {
     method,
-    // Unpacking an image blocks this process for longer than the server keeps an idle connection.
+    // A command can block this process for longer than the server keeps an idle connection.
     headers: { Authorization: `Bearer ${secret('kubernetes')}`, 'Content-Type': type, Connection: 'close' },
     body: JSON.stringify(body),
   });
@@ -96,13 +98,19 @@ export async function forget(pod: Pod): Promise<void> {
   });
 }
 
+/** A cluster whose Nodes are only objects: no container runs. */
 export async function startCluster(): Promise<void> {
+  await startControlPlane();
+  await once('nodes', makeNodes);
+}
+
+export async function startControlPlane(): Promise<void> {
   await once('bridge', () => {
-    sh('ip link add zones type bridge');
+    sh('ip link add zones address 02:00:00:00:00:01 type bridge');
     sh(`ip address add ${OUTSIDE}/24 dev zones`);
     sh('ip link set zones up');
   });
-  const { cert, key } = certificate('api-server', [OUTSIDE]);
+  const { cert, key } = certificate('api-server', [OUTSIDE, '10.96.0.1']);
   const signer = certificate('service-accounts', ['kubernetes']);
   const kubeconfig = writeAccess();
   const etcd = 'http://127.0.0.1:2379';
@@ -116,11 +124,13 @@ export async function startCluster(): Promise<void> {
     'kube-apiserver',
     ...[`--etcd-servers=${etcd}`, `--tls-cert-file=${cert}`, `--tls-private-key-file=${key}`],
     ...[`--bind-address=${OUTSIDE}`, `--advertise-address=${OUTSIDE}`, `--secure-port=${API_PORT}`],
-    ...[`--token-auth-file=${inHome('tokens.csv')}`, '--authorization-mode=RBAC', '--endpoint-reconciler-type=none'],
+    ...[`--token-auth-file=${inHome('tokens.csv')}`, '--authorization-mode=RBAC'],
     ...[`--service-cluster-ip-range=${SERVICE_RANGE}`, `--service-account-issuer=${SERVER}`],
     ...[`--service-account-key-file=${signer.cert}`, `--service-account-signing-key-file=${signer.key}`],
-    // The Nodes send no heartbeats, and would be tainted for it.
-    '--disable-admission-plugins=TaintNodesByCondition',
+    ...[`--kubelet-client-certificate=${cert}`, `--kubelet-client-key=${key}`],
+    ...[`--kubelet-certificate-authority=${inHome('ca.crt')}`, '--kubelet-preferred-address-types=InternalIP'],
+    // Nodes without a kubelet send no heartbeats, and would be tainted for it.
+    ...(HAS_KUBELETS ? [] : ['--disable-admission-plugins=TaintNodesByCondition']),
   ]);
   await expect.poll(() => answers(`${SERVER}/readyz`), { message: 'the API server', timeout: 300_000 }).toBe(true);
   const common = [`--kubeconfig=${kubeconfig}`, '--secure-port=0', '--leader-elect=false'];
@@ -129,9 +139,9 @@ export async function startCluster(): Promise<void> {
     'kube-controller-manager',
     ...common,
     ...[`--service-account-private-key-file=${signer.key}`, `--root-ca-file=${inHome('ca.crt')}`],
-    ...['--controllers=*,-node-lifecycle-controller', `--flex-volume-plugin-dir=${inHome('flex-volumes')}`],
+    `--flex-volume-plugin-dir=${inHome('flex-volumes')}`,
+    ...(HAS_KUBELETS ? [] : ['--controllers=*,-node-lifecycle-controller']),
   ]);
-  await once('nodes', makeNodes);
 }
 
 function writeAccess(): string {
@@ -155,12 +165,7 @@ async function makeNodes(): Promise<void> {
     'pod-security.kubernetes.io/warn': 'restricted',
   };
   await api('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE, labels } });
-  await api('POST', '/apis/storage.k8s.io/v1/storageclasses', {
-    metadata: { name: 'zonal' },
-    provisioner: 'kubernetes.io/no-provisioner',
-    volumeBindingMode: 'WaitForFirstConsumer',
-    allowVolumeExpansion: true,
-  });
+  await makeStorageClass();
   for (const [index, zone] of ZONES.entries()) {
     const name = `node-${zone}`;
     // The first Node is far larger: without the chart's constraints the scheduler would prefer it.
@@ -174,7 +179,16 @@ async function makeNodes(): Promise<void> {
   }
 }
 
-async function makeVolume(name: string, zone: string): Promise<void> {
+export async function makeStorageClass(): Promise<void> {
+  await api('POST', '/apis/storage.k8s.io/v1/storageclasses', {
+    metadata: { name: 'zonal' },
+    provisioner: 'kubernetes.io/no-provisioner',
+    volumeBindingMode: 'WaitForFirstConsumer',
+    allowVolumeExpansion: true,
+  });
+}
+
+export async function makeVolume(name: string, zone: string): Promise<void> {
   const matchExpressions = [{ key: ZONE_LABEL, operator: 'In', values: [zone] }];
   await api('POST', '/api/v1/persistentvolumes', {
     metadata: { name },
@@ -182,7 +196,7 @@ async function makeVolume(name: string, zone: string): Promise<void> {
       capacity: { storage: '1Ti' },
       accessModes: ['ReadWriteOnce'],
       storageClassName: 'zonal',
-      local: { path: `/disks/${name}` },
+      local: { path: inHome('disks', name) },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
   });

@@ -1,13 +1,14 @@
-// Commands, daemons and certificates in the namespaces that tests/deploy/kubernetes.sh makes.
+// Commands, daemons and certificates in the namespaces that tests/deploy/cluster/namespaces.sh makes.
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { expect } from '@playwright/test';
 
 /** A path in the proof's folder, whose parent exists. */
 export function inHome(...parts: string[]): string {
   const home = process.env.PENSTOCK_KUBERNETES_HOME;
-  if (!home) throw new Error('run this proof by ./penstock test deploy:chart or deploy:zones');
+  if (!home) throw new Error('run this proof by ./penstock test deploy:chart, deploy:zones or deploy:kubernetes');
   const path = join(home, ...parts);
   mkdirSync(dirname(path), { recursive: true });
   return path;
@@ -24,7 +25,7 @@ export function sh(command: string): string {
 }
 
 /** Starts a process that outlives the test, with its output in logs/NAME.log. Returns its id. */
-export function detach(name: string, [program = '', ...args]: string[], env: object = {}): number {
+function detach(name: string, [program = '', ...args]: string[], env: object = {}): number {
   const log = openSync(inHome('logs', `${name}.log`), 'a');
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], env: { ...process.env, ...env } });
   closeSync(log);
@@ -35,9 +36,29 @@ export function detach(name: string, [program = '', ...args]: string[], env: obj
 
 /** Starts a process unless an earlier run has left it running. */
 export function daemon(name: string, command: string[], env: object = {}): void {
-  const file = inHome('pids', name);
-  if (existsSync(file) && existsSync(`/proc/${readFileSync(file, 'utf8')}`)) return;
-  writeFileSync(file, String(detach(name, command, env)));
+  if (!pidOf(name)) writeFileSync(inHome('pids', name), String(detach(name, command, env)));
+}
+
+/** The id of a daemon, if it runs. */
+export function pidOf(name: string): number | undefined {
+  const pid = recall('pids', name);
+  return pid && existsSync(`/proc/${pid}`) ? Number(pid) : undefined;
+}
+
+export async function killDaemon(name: string): Promise<void> {
+  const pid = pidOf(name);
+  if (pid) process.kill(-pid, 'SIGKILL');
+  await expect.poll(() => pidOf(name)).toBeUndefined();
+  writeFileSync(inHome('pids', name), '');
+}
+
+/** The text of a file in the proof's folder, which is empty if there is none. */
+export function recall(...parts: string[]): string {
+  return existsSync(inHome(...parts)) ? readFileSync(inHome(...parts), 'utf8') : '';
+}
+
+export function note(text: string): void {
+  process.stdout.write(`    ${new Date().toISOString().slice(11, 19)} ${text}\n`);
 }
 
 /** Does a step unless an earlier run in this folder has finished it. */
