@@ -91,7 +91,9 @@ export class Load {
         await action(load);
         await load.goesOn();
       } finally {
-        await load.stop('publishers', 'connections', 'REST', 'MQTT');
+        // The publishers stop last, or the worker's empty fetches would count as failures.
+        await load.stop('connections', 'REST', 'MQTT');
+        await load.stop('publishers');
         load.report();
       }
       await load.verify();
