@@ -38,4 +38,11 @@ class SocketTimeoutTest extends BillingTest {
             assertThat(connection.getNetworkTimeout()).isZero();
         }
     }
+
+    @Test
+    void migrationsAskForThePrimary() throws SQLException {
+        try (Connection connection = flyway.getConfiguration().getDataSource().getConnection()) {
+            assertThat(connection.getMetaData().getURL()).endsWith("/postgres?targetServerType=primary");
+        }
+    }
 }

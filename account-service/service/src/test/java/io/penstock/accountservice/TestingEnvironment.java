@@ -1,6 +1,7 @@
 package io.penstock.accountservice;
 
 import io.penstock.claims.TestingNatsServer;
+import io.penstock.testkit.PgBouncer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -67,6 +68,7 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
 
     @Override
     public Map<String, String> start() {
+        String url;
         try {
             folder = Files.createTempDirectory("account-service-test");
             nodePort = TestingNatsServer.freePort();
@@ -81,11 +83,12 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
                     .setServerConfig("shared_buffers", "16MB")
                     .setServerConfig("max_connections", "40")
                     .start();
+            url = PgBouncer.jdbcUrl(postgres.getPort(), "postgres");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Map<String, String> config = new LinkedHashMap<>();
-        config.put("quarkus.datasource.jdbc.url", postgres.getJdbcUrl("postgres", "postgres"));
+        config.put("quarkus.datasource.jdbc.url", url);
         config.put("quarkus.datasource.username", "postgres");
         config.put("quarkus.datasource.password", "postgres");
         config.put("penstock.statement.secret", Base64.getEncoder().encodeToString(statementSecret));

@@ -3,6 +3,7 @@ package io.penstock.billing.web;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.SqlStates;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.sql.SQLException;
@@ -14,9 +15,6 @@ import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 /** Answers every failure as problem+json. The text of an unexpected one stays in the log. */
 class ProblemMappers {
     private static final Logger LOG = Logger.getLogger(ProblemMappers.class);
-
-    /** SQLSTATE prefixes of failures that a retry can overcome: connection, rollback, resources, lock, shutdown. */
-    private static final List<String> TRANSIENT_STATES = List.of("08", "40", "53", "55P03", "57");
 
     record Body(int status, String code, String detail, Map<String, ?> params, List<FieldError> errors) {}
 
@@ -49,7 +47,7 @@ class ProblemMappers {
             if (cause instanceof ProblemException problem) {
                 return problem(problem);
             }
-            if (cause instanceof SQLException sql && isTransient(sql.getSQLState())) {
+            if (cause instanceof SQLException sql && SqlStates.isTransient(sql.getSQLState())) {
                 LOG.warnf("the database is not available: %s", sql.toString());
                 return problem(ProblemException.of(
                         ErrorCode.UNAVAILABLE, "Billing is not available at the moment. Try again."));
@@ -57,10 +55,5 @@ class ProblemMappers {
         }
         LOG.error("a request failed", failure);
         return problem(ProblemException.of(ErrorCode.INTERNAL, "Billing failed."));
-    }
-
-    /** The connection pool's own failures have no state. */
-    private static boolean isTransient(String state) {
-        return state == null || TRANSIENT_STATES.stream().anyMatch(state::startsWith);
     }
 }

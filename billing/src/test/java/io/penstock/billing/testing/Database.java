@@ -1,5 +1,6 @@
 package io.penstock.billing.testing;
 
+import io.penstock.testkit.PgBouncer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -35,7 +36,8 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
                         .replaceAll(":'\\w+_password'", "'" + PASSWORD + "'"));
             }
             return Map.of(
-                    "quarkus.datasource.jdbc.url", "jdbc:postgresql://127.0.0.1:" + postgres.getPort() + "/postgres",
+                    "quarkus.datasource.jdbc.url",
+                            PgBouncer.jdbcUrl(postgres.getPort(), "billing_app", "billing_owner", "postgres"),
                     "quarkus.datasource.password", PASSWORD,
                     "quarkus.flyway.password", PASSWORD);
         } catch (IOException | SQLException failed) {
@@ -46,7 +48,9 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
     /** A connection outside the pool, as {@code billing_app}, {@code billing_owner} or the superuser {@code postgres}. */
     public static Connection connect(String role) throws SQLException {
         String url = ConfigProvider.getConfig().getValue("quarkus.datasource.jdbc.url", String.class);
-        return DriverManager.getConnection(url + "?currentSchema=billing", role, PASSWORD);
+        Connection connection = DriverManager.getConnection(url, role, PASSWORD);
+        connection.setSchema("billing");
+        return connection;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.testkit.PgBouncer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class PostgresResource implements QuarkusTestResourceLifecycleManag
                 statement.execute(roles());
             }
             return Map.of(
-                    "quarkus.datasource.jdbc.url", url(),
+                    "quarkus.datasource.jdbc.url", PgBouncer.jdbcUrl(running.getPort(), APP, OWNER),
                     "quarkus.datasource.username", APP,
                     "quarkus.datasource.password", PASSWORD,
                     "quarkus.flyway.username", OWNER,

@@ -3,6 +3,7 @@ package io.penstock.accountservice.problem;
 import com.fasterxml.jackson.core.JacksonException;
 import io.penstock.accountservice.custody.VaultAwayException;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.SqlStates;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.util.LinkedHashMap;
@@ -45,6 +46,11 @@ class ProblemMappers {
 
     @ServerExceptionMapper
     Response unexpected(Throwable e) {
+        if (SqlStates.hasTransientCause(e)) {
+            LOG.warnf("the database is not available: %s", e.toString());
+            return response(503, "database_unavailable", "the database is not available; try again", Map.of())
+                    .build();
+        }
         String id = UUID.randomUUID().toString();
         LOG.errorf(e, "request failed unexpectedly, error id %s", id);
         return response(500, "internal_error", "unexpected error " + id, Map.of("error_id", id))

@@ -2,6 +2,7 @@ package io.penstock.controlplane.platform.tenancy;
 
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.SqlStates;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.sql.SQLException;
@@ -15,12 +16,6 @@ final class DatabaseFailures {
 
     /** Serialization failure and deadlock: the database undid the transaction, and the same one may pass now. */
     private static final Set<String> UNDONE = Set.of("40001", "40P01");
-
-    /** Connection lost, no resources, shut down or starting: nothing is wrong with the call. */
-    private static final Set<String> AWAY = Set.of("08", "53", "57");
-
-    /** The role's `lock_timeout` has passed. */
-    private static final String LOCK_TIMEOUT = "55P03";
 
     /** PostgreSQL's text and JSON types cannot hold U+0000. */
     private static final Set<String> NUL_IN_TEXT = Set.of("22021", "22P05");
@@ -82,8 +77,7 @@ final class DatabaseFailures {
                             ErrorCode.VALIDATION_FAILED,
                             "A value is too large to store: shorten long names; numbers have at most 64 bits, years four digits."));
         }
-        boolean away = state.length() == 5 && AWAY.contains(state.substring(0, 2));
-        return away || UNDONE.contains(state) || LOCK_TIMEOUT.equals(state) ? Optional.of(busy()) : Optional.empty();
+        return SqlStates.isTransient(state) ? Optional.of(busy()) : Optional.empty();
     }
 
     private static ProblemException busy() {

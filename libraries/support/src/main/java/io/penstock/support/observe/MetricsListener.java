@@ -7,6 +7,7 @@ import io.quarkus.tls.TlsConfiguration;
 import io.quarkus.tls.TlsConfigurationRegistry;
 import io.quarkus.tls.runtime.config.TlsConfig;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +26,7 @@ import org.jboss.logging.Logger;
 @Singleton
 final class MetricsListener {
     private static final Logger LOG = Logger.getLogger(MetricsListener.class);
+    private static final int PROBE_THREADS = 8;
 
     private final MetricsConfig config;
     private final Audience audience;
@@ -102,18 +104,16 @@ final class MetricsListener {
         return certificates.getDefault().filter(tls -> config.tls() && tls.getKeyStoreOptions() != null);
     }
 
-    private static void addProbe(Router router, String path, BooleanSupplier check) {
+    /** Each probe has threads of its own, because requests that wait for the database can fill the shared pool. */
+    private void addProbe(Router router, String path, BooleanSupplier check) {
+        WorkerExecutor threads = vertx.createSharedWorkerExecutor(path, PROBE_THREADS);
         router.get(path)
-                .blockingHandler(
-                        routing -> {
-                            boolean up = check.getAsBoolean();
-                            routing.response()
-                                    .setStatusCode(up ? 200 : 503)
-                                    .putHeader("Content-Type", "application/json")
-                                    .end(JsonObject.of("status", up ? "UP" : "DOWN")
-                                            .encode());
-                        },
-                        false);
+                .handler(routing -> threads.executeBlocking(check::getAsBoolean, false)
+                        .onFailure(routing::fail)
+                        .onSuccess(up -> routing.response()
+                                .setStatusCode(up ? 200 : 503)
+                                .putHeader("Content-Type", "application/json")
+                                .end(JsonObject.of("status", up ? "UP" : "DOWN").encode())));
     }
 
     private void addRoute(Router router) {
