@@ -573,6 +573,36 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'penstock_card_charges_stalled{job="penstock-billing",instance="a"}', values: 1x40}
+    alert_rule_test:
+      - alertname: PenstockCardChargesStalled
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "Stripe neither takes nor declines some charges.", runbook: "docs/operations/runbooks.md#card-charges"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_card_charges_stalled{job="penstock-billing",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: PenstockCardChargesStalled, eval_time: 40m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_mail_attempts_total{job="penstock-billing",instance="a",outcome="refused"}', values: 0+1x40}
+    alert_rule_test:
+      - alertname: PenstockBillingMailRefused
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "The mail server refused the address of a billing mail.", runbook: "docs/operations/runbooks.md#mail"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_mail_attempts_total{job="penstock-billing",instance="a",outcome="refused"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: PenstockBillingMailRefused, eval_time: 40m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - {series: 'penstock_usage_lag_seconds{job="penstock-billing",instance="a"}', values: 0+60x20}
       - {series: 'penstock_usage_reading{job="penstock-billing",instance="a"}', values: 1x20}
     alert_rule_test:

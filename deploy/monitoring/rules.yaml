@@ -246,12 +246,25 @@ groups:
           runbook: docs/operations/runbooks.md#queues
       - alert: PenstockMailFailing
         expr: >-
-          sum by (job) (increase(penstock_mail_attempts_total{outcome="failed"}[30m])) > 3
+          sum by (job) (increase(penstock_mail_attempts_total{job="penstock-control-plane",outcome!="sent"}[30m])) > 3
           unless sum by (job) (increase(penstock_mail_attempts_total{outcome="sent"}[30m])) > 0
         labels: {severity: critical}
         annotations:
           summary: "The control plane cannot send mail, so nobody can sign up."
           runbook: docs/operations/runbooks.md#mail
+      - alert: PenstockBillingMailRefused
+        expr: sum by (job) (increase(penstock_mail_attempts_total{job="penstock-billing",outcome="refused"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The mail server refused the address of a billing mail."
+          runbook: docs/operations/runbooks.md#mail
+      - alert: PenstockCardChargesStalled
+        expr: max by (job) (penstock_card_charges_stalled) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Stripe neither takes nor declines some charges."
+          runbook: docs/operations/runbooks.md#card-charges
       - alert: PenstockUsageNotRead
         expr: max by (job) (penstock_usage_lag_seconds) > 120 or max by (job) (penstock_usage_reading) == 0
         for: 5m

@@ -93,6 +93,10 @@ class ServiceGauges implements GaugeSource {
                 "penstock_invoices_overdue",
                 "Open invoices past their due date.",
                 count("invoice where status = 'OPEN' and due_at < ?", now));
+        gauges.add(
+                "penstock_card_charges_stalled",
+                "Open invoices whose last automatic charge got no outcome from the card provider.",
+                sql.one("select count(*) from card_collection where stalled", Sql.LONG));
     }
 
     private long count(String rows, Instant time) {

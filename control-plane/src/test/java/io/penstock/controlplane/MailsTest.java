@@ -34,6 +34,9 @@ class MailsTest extends ApiTest {
 
         void sent(@Observes SentMail mail) {
             boolean first = onEventLoop.put(mail.subject(), Context.isOnEventLoopThread()) == null;
+            if ("Refused".equals(mail.subject())) {
+                throw new IllegalStateException("recipient address not accepted: 550 5.1.1 User unknown");
+            }
             if (first && "Fails once".equals(mail.subject())) {
                 throw new IllegalStateException("the mail server is away");
             }
@@ -52,13 +55,21 @@ class MailsTest extends ApiTest {
     void aQueuedMailIsTriedAgainAfterAFailure() {
         Principal who = queue("Fails once");
         Await.until(
-                Duration.ofSeconds(60), () -> bean(Witness.class).onEventLoop.get("Fails once"));
+                Duration.ofSeconds(60),
+                () -> visible(who, "attempts = 1 and due_at < now() + interval '1 minute'") == 1 ? true : null);
         bean(Tenancy.class)
                 .asUser(
                         who,
                         () -> bean(Sql.class).update("update queued_mail set due_at = now() where due_at is not null"));
         Await.until(Duration.ofSeconds(60), () -> visible(who, "due_at is null") == 1 ? true : null);
         assertThat(visible(who, "attempts = 2")).isOne();
+    }
+
+    @Test
+    void aRefusedAddressEndsAQueuedMail() {
+        Principal who = queue("Refused");
+        Await.until(Duration.ofSeconds(60), () -> visible(who, "due_at is null") == 1 ? true : null);
+        assertThat(visible(who, "attempts = 1")).isOne();
     }
 
     @Test

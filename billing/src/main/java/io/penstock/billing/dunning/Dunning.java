@@ -168,7 +168,7 @@ public class Dunning {
         DunningCase before = caseOf(orgId).orElse(null);
         List<InvoiceView> unpaid = invoices.unpaid(orgId);
         Instant dueAt = unpaid.stream()
-                .map(InvoiceView::dueAt)
+                .map(collections::overdueAt)
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         Position position = dueAt == null

@@ -1,29 +1,37 @@
 package io.penstock.billing.mail;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.job.Backoff;
 import io.penstock.support.job.JobTable;
+import io.penstock.support.mail.MailAttempts;
+import io.penstock.support.mail.MailAttempts.Outcome;
 import io.penstock.support.sql.Sql;
 import io.quarkus.mailer.Mail;
 import io.quarkus.mailer.reactive.ReactiveMailer;
 import io.quarkus.scheduler.Scheduled;
-import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import org.jboss.logging.Logger;
+import java.util.UUID;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Sends queued mails, at least once each. A failed mail is tried again with pauses that grow to an hour. */
 @ApplicationScoped
 public class NoticeSender {
-    private static final Logger LOG = Logger.getLogger(NoticeSender.class);
     private static final int MAX_PER_ROUND = 500;
     private static final int MAX_ATTEMPTS = 80;
-    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(15);
     private static final Backoff RETRY = new Backoff(Duration.ofSeconds(30), Duration.ofHours(1));
-    private static final JobTable JOBS = new JobTable("notice", "org_id, key, recipient", "next_at", "attempts", RETRY);
+    private static final JobTable JOBS = new JobTable(
+            "notice",
+            "org_id, key, recipient",
+            "next_at",
+            "attempts",
+            new Backoff(MailAttempts.LEASE, MailAttempts.LEASE));
 
     /** How long a mail's key prevents a second one. */
     private static final Duration RETENTION = Duration.ofDays(400);
@@ -32,16 +40,25 @@ public class NoticeSender {
     private final Sql sql;
     private final BillingClock clock;
     private final ReactiveMailer mailer;
-    private final Vertx vertx;
+    private final MailAttempts attempts;
+    private final URI publicUrl;
 
     private record Due(String orgId, String key, String recipient, String subject, String body, int attempts) {}
 
-    NoticeSender(Transactions transactions, Sql sql, BillingClock clock, ReactiveMailer mailer, Vertx vertx) {
+    NoticeSender(
+            Transactions transactions,
+            Sql sql,
+            BillingClock clock,
+            ReactiveMailer mailer,
+            Vertx vertx,
+            MeterRegistry registry,
+            @ConfigProperty(name = "penstock.public-url") URI publicUrl) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
         this.mailer = mailer;
-        this.vertx = vertx;
+        this.attempts = new MailAttempts(vertx, registry);
+        this.publicUrl = publicUrl;
     }
 
     @Scheduled(every = "2s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
@@ -75,20 +92,18 @@ public class NoticeSender {
     }
 
     private void deliver(Due due) {
-        try {
-            // Off the event loop, the SMTP client can miss the server's greeting and wait for ever.
-            Uni.createFrom()
-                    .deferred(() -> mailer.send(Mail.withText(due.recipient(), due.subject(), due.body())))
-                    .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(ignored -> task.run()))
-                    .await()
-                    .atMost(SEND_TIMEOUT);
-        } catch (RuntimeException failed) {
-            LOG.warnf(
-                    "mail %s of %s was not sent, attempt %d of %d: %s",
-                    due.key(), due.orgId(), due.attempts(), MAX_ATTEMPTS, failed.toString());
-            if (due.attempts() < MAX_ATTEMPTS) {
-                return;
-            }
+        UUID id = UUID.nameUUIDFromBytes(
+                String.join("\n", due.orgId(), due.key(), due.recipient()).getBytes(StandardCharsets.UTF_8));
+        Mail mail = Mail.withText(due.recipient(), due.subject(), due.body())
+                .addHeader("Message-ID", "<" + id + "@" + publicUrl.getHost() + ">");
+        Outcome outcome = attempts.attempt(due.key() + " of " + due.orgId(), () -> mailer.send(mail));
+        if (!outcome.isFinal() && due.attempts() < MAX_ATTEMPTS) {
+            Duration pause = outcome == Outcome.UNANSWERED ? RETRY.max() : RETRY.pause(due.attempts() - 1);
+            transactions.worker(() -> sql.update("""
+                    update notice set next_at = now() + ? * interval '1 second'
+                    where org_id = ? and key = ? and recipient = ? and next_at is not null
+                    """, pause.toSeconds(), due.orgId(), due.key(), due.recipient()));
+            return;
         }
         transactions.worker(() -> sql.update(
                 "update notice set next_at = null where org_id = ? and key = ? and recipient = ?",

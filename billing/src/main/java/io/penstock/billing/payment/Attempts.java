@@ -169,8 +169,12 @@ class Attempts {
                 }
             }
             case ChargeResult.Failed failed -> fail(payment, failed);
-            case ChargeResult.Unknown unknown ->
+            case ChargeResult.Unknown unknown -> {
                 LOG.warnf("payment %s of %s has no outcome yet: %s", payment.id, payment.orgId, unknown.cause());
+                if (payment.kind == Payment.Kind.AUTOMATIC) {
+                    collections.stalled(payment.orgId, payment.invoiceId);
+                }
+            }
         }
     }
 

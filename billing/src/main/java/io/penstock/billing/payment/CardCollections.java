@@ -3,18 +3,27 @@ package io.penstock.billing.payment;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceSettled;
+import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.support.sql.Sql;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Plans when the open invoices of card holders are charged. All methods run under the organisation's lock. */
 @ApplicationScoped
 public class CardCollections {
+    /** How long after the provider's last failure an invoice counts as due. */
+    private static final Duration GRACE = Duration.ofDays(7);
+
+    /** A row stays until its invoice is settled, so that its grace does too. */
+    private static final String STOP =
+            "update card_collection set first_declined_at = null, next_at = null, tries = 0, stalled = false";
+
     private final Sql sql;
     private final BillingClock clock;
     private final Invoices invoices;
@@ -35,13 +44,35 @@ public class CardCollections {
                 orgId);
     }
 
+    /** The time from which dunning counts. It is later than the due date if the provider kept us from charging the card. */
+    public Instant overdueAt(InvoiceView invoice) {
+        return sql.first(
+                        "select grace_until from card_collection where invoice_id = ?",
+                        row -> Sql.instant(row, "grace_until"),
+                        invoice.id())
+                .filter(invoice.dueAt()::isBefore)
+                .orElse(invoice.dueAt());
+    }
+
+    /** Records that a charge got no outcome. A stall that begins after the due date gives no more time. */
+    void stalled(String orgId, String invoiceId) {
+        Instant now = clock.now();
+        sql.update("""
+                update card_collection c set stalled = true, grace_until = case
+                    when i.due_at > ? or (c.stalled and c.grace_until > ?)
+                    then ? else c.grace_until end
+                from invoice i where i.id = c.invoice_id and i.id = ?
+                """, now, now, now.plus(GRACE), invoiceId);
+        changes.fire(new CollectionChanged(orgId));
+    }
+
     void issued(@Observes InvoiceIssued event) {
         planNow(event.orgId(), event.invoiceId());
     }
 
     /** Runs before dunning, which asks for {@link #firstDecline}. */
     void settled(@Observes @Priority(1) InvoiceSettled event) {
-        end(event.invoiceId());
+        sql.update("delete from card_collection where invoice_id = ?", event.invoiceId());
     }
 
     void cardEntered(String orgId) {
@@ -49,12 +80,12 @@ public class CardCollections {
     }
 
     void cardRemoved(String orgId) {
-        sql.update("delete from card_collection where org_id = ?", orgId);
+        sql.update(STOP + " where org_id = ?", orgId);
         changes.fire(new CollectionChanged(orgId));
     }
 
     void end(String invoiceId) {
-        sql.update("delete from card_collection where invoice_id = ?", invoiceId);
+        sql.update(STOP + " where invoice_id = ?", invoiceId);
     }
 
     /** Records a decline and returns the time of the next attempt, or null if there is none. */
@@ -67,7 +98,10 @@ public class CardCollections {
                 .filter(first -> retry)
                 .flatMap(first -> RetrySchedule.next(first, now))
                 .orElse(null);
-        sql.update("update card_collection set next_at = ?, tries = 0 where invoice_id = ?", retryAt, invoiceId);
+        sql.update(
+                "update card_collection set next_at = ?, tries = 0, stalled = false where invoice_id = ?",
+                retryAt,
+                invoiceId);
         changes.fire(new CollectionChanged(orgId));
         return retryAt;
     }

@@ -43,7 +43,7 @@ class Cards {
     private final CardCollections collections;
     private final PaymentMails mails;
 
-    private record Opening(long seq, String providerCustomer, String currency) {}
+    private record Opening(long seq, String providerCustomer, boolean hasCard, String currency) {}
 
     Cards(
             Transactions transactions,
@@ -68,9 +68,7 @@ class Cards {
     String openEntry(String orgId) {
         Opening opening = transactions.change(orgId, () -> admit(orgId));
         try {
-            String customer = opening.providerCustomer() != null
-                    ? opening.providerCustomer()
-                    : createCustomer(orgId, opening.seq());
+            String customer = needsCustomer(opening) ? createCustomer(orgId, opening) : opening.providerCustomer();
             CardProvider.CardEntry entry =
                     providers.cards().openCardEntry(customer, opening.currency(), mails.detailsPage(orgId));
             transactions.tenant(
@@ -83,9 +81,23 @@ class Cards {
             return entry.url();
         } catch (ProviderException failed) {
             LOG.warnf("no card entry for %s: %s", orgId, failed.getMessage());
+            // No card can be tested without a page, so the try does not count.
+            transactions.tenant(orgId, () -> sql.update("delete from card_entry where seq = ?", opening.seq()));
             throw ProblemException.of(
                     ErrorCode.UNAVAILABLE, "The card provider is not available at the moment. Try again.");
         }
+    }
+
+    /** A wrong key must not replace the customer whose card works again with the right one. */
+    private boolean needsCustomer(Opening opening) {
+        if (opening.providerCustomer() == null) {
+            return true;
+        }
+        return switch (providers.cards().readCustomer(opening.providerCustomer())) {
+            case PRESENT -> false;
+            case DELETED -> true;
+            case UNKNOWN -> !opening.hasCard();
+        };
     }
 
     private Opening admit(String orgId) {
@@ -105,7 +117,8 @@ class Cards {
                         orgId,
                         clock.now())
                 .orElseThrow();
-        return new Opening(seq, entities.find(CardHolder.class, orgId).providerCustomer, currency);
+        CardHolder holder = entities.find(CardHolder.class, orgId);
+        return new Opening(seq, holder.providerCustomer, holder.cardId != null, currency);
     }
 
     private long entriesWithin(String orgId, Duration window) {
@@ -118,11 +131,13 @@ class Cards {
     }
 
     /** Of two concurrent requests, the first to commit decides; the other's customer stays empty at the provider. */
-    private String createCustomer(String orgId, long seq) {
-        String created = providers.cards().createCustomer(orgId, "customer_" + orgId + "_" + seq);
+    private String createCustomer(String orgId, Opening opening) {
+        String created = providers.cards().createCustomer(orgId, "customer_" + orgId + "_" + opening.seq());
         return transactions.change(orgId, () -> {
             CardHolder holder = entities.find(CardHolder.class, orgId);
-            holder.providerCustomer = Objects.requireNonNullElse(holder.providerCustomer, created);
+            if (Objects.equals(holder.providerCustomer, opening.providerCustomer())) {
+                holder.providerCustomer = created;
+            }
             return holder.providerCustomer;
         });
     }

@@ -10,13 +10,15 @@ public interface CardProvider extends PaymentProvider {
     /** Returns the provider's id of a new customer. */
     String createCustomer(String orgId, String idempotencyKey);
 
+    CustomerState readCustomer(String customer);
+
     /** Opens a hosted page on which the customer enters a card. */
     CardEntry openCardEntry(String customer, String currency, String returnUrl);
 
     /** Reads a hosted page's state from the provider. */
     CardEntryState readCardEntry(String entryId);
 
-    /** The card's present details, which its issuer may update; empty if the provider no longer has it. */
+    /** The card's present details, which its issuer may update; empty if it was removed at the provider. */
     Optional<Card> readCard(String cardId);
 
     void removeCard(String cardId);
@@ -30,6 +32,14 @@ public interface CardProvider extends PaymentProvider {
      * @throws IllegalArgumentException if the signature is missing, wrong or too old, or the body is no event
      */
     Optional<Event> verify(byte[] body, String signature);
+
+    /** What the provider knows of a customer. */
+    enum CustomerState {
+        PRESENT,
+        DELETED,
+        /** The provider's account never had the customer, so the key may be of another account or mode. */
+        UNKNOWN
+    }
 
     record CardEntry(String id, String url) {}
 

@@ -48,6 +48,8 @@ final class StripeCharges {
             "stop_payment_order",
             "transaction_not_allowed");
 
+    private static final Set<String> REFUSED_AMOUNTS = Set.of(ChargeResult.TOO_SMALL, "amount_too_large");
+
     private static final String REFUND_ID = "refund_id";
 
     private final StripeClient client;
@@ -86,7 +88,12 @@ final class StripeCharges {
         } catch (CardException e) {
             return declined(e.getStripeError());
         } catch (InvalidRequestException e) {
-            return new ChargeResult.Failed(Failure.SOFT_DECLINE, Objects.toString(e.getCode(), "invalid_request"));
+            String code = Objects.toString(e.getCode(), "");
+            if (REFUSED_AMOUNTS.contains(code)) {
+                return new ChargeResult.Failed(Failure.SOFT_DECLINE, code);
+            }
+            // The request does not fit the operator's account, which says nothing about the card.
+            throw e;
         }
     }
 

@@ -78,6 +78,21 @@ public final class StripeProvider implements CardProvider {
     }
 
     @Override
+    public CustomerState readCustomer(String customer) {
+        try {
+            return Boolean.TRUE.equals(
+                            client.v1().customers().retrieve(customer).getDeleted())
+                    ? CustomerState.DELETED
+                    : CustomerState.PRESENT;
+        } catch (StripeException e) {
+            if ("resource_missing".equals(e.getCode())) {
+                return CustomerState.UNKNOWN;
+            }
+            throw new ProviderException(StripeCharges.describe(e));
+        }
+    }
+
+    @Override
     public CardEntry openCardEntry(String customer, String currency, String returnUrl) {
         PaymentMethodOptions.Card authenticate = PaymentMethodOptions.Card.builder()
                 .setRequestThreeDSecure(PaymentMethodOptions.Card.RequestThreeDSecure.ANY)
@@ -116,15 +131,8 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public Optional<Card> readCard(String cardId) {
-        PaymentMethod method;
-        try {
-            method = client.v1().paymentMethods().retrieve(cardId);
-        } catch (StripeException e) {
-            if ("resource_missing".equals(e.getCode())) {
-                return Optional.empty();
-            }
-            throw new ProviderException(StripeCharges.describe(e));
-        }
+        // Stripe still returns a detached card. A missing one points to a wrong key, and must stay on file.
+        PaymentMethod method = call(() -> client.v1().paymentMethods().retrieve(cardId));
         if (method.getCustomer() == null || method.getCard() == null) {
             return Optional.empty();
         }
@@ -143,7 +151,7 @@ public final class StripeProvider implements CardProvider {
             client.v1().paymentMethods().detach(cardId);
         } catch (InvalidRequestException e) {
             // Stripe refuses to detach a card twice.
-            if (readCard(cardId).isPresent()) {
+            if (!"resource_missing".equals(e.getCode()) && readCard(cardId).isPresent()) {
                 throw new ProviderException(StripeCharges.describe(e));
             }
         } catch (StripeException e) {

@@ -68,6 +68,7 @@ public final class TestingStripe implements AutoCloseable {
 
     private volatile Function<String, Fault> faults = request -> Fault.NONE;
     private volatile long minimum;
+    private volatile boolean otherAccount;
     private volatile Runnable beforeAnswer = () -> {};
 
     public TestingStripe() {
@@ -111,7 +112,17 @@ public final class TestingStripe implements AutoCloseable {
         minimum = amount;
     }
 
+    /** Answers as for the key of another account, which knows none of the objects. */
+    public void otherAccount(boolean other) {
+        otherAccount = other;
+    }
+
+    public synchronized void deleteCustomerOf(String card) {
+        objects.get(text(objects.get(card), "customer")).put("deleted", true);
+    }
+
     public void reset() {
+        otherAccount(false);
         minimum(0);
         faults(request -> Fault.NONE);
         beforeAnsweringConfirmations(() -> {});
@@ -259,6 +270,10 @@ public final class TestingStripe implements AutoCloseable {
         requests.add(new Request(request, form));
         if (fault == Fault.RATE_LIMITED) {
             return error(429, "invalid_request_error", "rate_limit");
+        }
+        ObjectNode customer = objects.get(parse(form).get("customer"));
+        if ((otherAccount && !request.equals("POST /v1/customers")) || (customer != null && customer.has("deleted"))) {
+            return error(request.startsWith("GET") ? 404 : 400, "invalid_request_error", "resource_missing");
         }
         Keyed earlier = keys.get(key);
         if (earlier != null) {

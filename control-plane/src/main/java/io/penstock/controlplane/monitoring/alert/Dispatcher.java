@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
+import io.penstock.support.mail.MailAttempts;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -25,7 +26,7 @@ import org.jboss.logging.Logger;
 class Dispatcher {
     private static final Logger LOG = Logger.getLogger(Dispatcher.class);
 
-    /** Longer than any attempt. A delivery whose process died is tried again after it. */
+    /** Longer than any attempt but a mail's. A delivery whose process died is tried again after it. */
     private static final Duration LEASE = Duration.ofMinutes(1);
 
     /** Slack takes one message a second for each webhook. */
@@ -129,7 +130,7 @@ class Dispatcher {
             return new Claim(row, null);
         }
         row.attempts++;
-        row.dueAt = clock.instant().plus(LEASE);
+        row.dueAt = clock.instant().plus(channel.type() == ChannelEntity.Type.EMAIL ? MailAttempts.LEASE : LEASE);
         pause(channel.id, interval(channel));
         return new Claim(row, channel);
     }
@@ -145,7 +146,9 @@ class Dispatcher {
         row.status = outcome.status();
         if (outcome.error() == null) {
             finish(row, DeliveryEntity.State.DELIVERED, null);
-        } else if (row.alertId == null || row.attempts > waits.size()) {
+        } else if (row.alertId == null
+                || row.attempts > waits.size()
+                || outcome.equals(Sender.Outcome.ADDRESS_REFUSED)) {
             LOG.debugf("delivery %s failed for good: %s", row.id, outcome.error());
             finish(row, DeliveryEntity.State.FAILED, outcome.error());
         } else {

@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.mail.Mails;
 import io.penstock.egress.RetryAfter;
 import io.penstock.egress.WebhookSignature;
 import io.penstock.egress.WebhookUrl;
+import io.penstock.support.mail.MailAttempts;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -42,6 +43,8 @@ class Sender {
      * @param retryAfter the pause that a refusal asks for, or zero
      */
     record Outcome(Integer status, String error, Duration retryAfter) {
+        static final Outcome ADDRESS_REFUSED = new Outcome(null, "the mail server refuses this address");
+
         Outcome(Integer status, String error) {
             this(status, error, Duration.ZERO);
         }
@@ -66,7 +69,7 @@ class Sender {
         Notice notice = json.read(delivery.notice, Notice.class);
         String footer = "This came through the channel " + channel.name
                 + ". An administrator of its organisation can switch it off under Alerts.";
-        mails.attempt(
+        MailAttempts.Outcome outcome = mails.attempt(
                 delivery.id,
                 channel.target,
                 notice.subject(),
@@ -77,7 +80,12 @@ class Sender {
                                 .collect(Collectors.joining())
                         + Mails.button(notice.url(), "Open the console")
                         + Mails.note(Mails.escaped(footer)));
-        return new Outcome(null, null);
+        return switch (outcome) {
+            case SENT -> new Outcome(null, null);
+            case REFUSED -> Outcome.ADDRESS_REFUSED;
+            case FAILED -> new Outcome(null, "the service could not send it");
+            case UNANSWERED -> new Outcome(null, "the mail server did not answer", MailAttempts.LEASE);
+        };
     }
 
     private Outcome withSecret(ChannelEntity channel, Function<byte[], Outcome> send) {

@@ -5,6 +5,8 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.job.Backoff;
 import io.penstock.support.job.JobTable;
+import io.penstock.support.mail.MailAttempts;
+import io.penstock.support.mail.MailAttempts.Outcome;
 import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -15,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jboss.logging.Logger;
 
 /**
  * Stores mails in the caller's transaction and sends each at least once. Subjects must be constants, because the daily
@@ -26,18 +27,18 @@ public class MailQueue {
     /** Mails with one subject that one organisation or person can cause for one address. Further ones are dropped. */
     public static final int MAX_PER_DAY = 10;
 
-    private static final Logger LOG = Logger.getLogger(MailQueue.class);
     private static final Duration ROUND_LIMIT = Duration.ofSeconds(30);
     private static final int RETENTION_DAYS = 3;
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(30), Duration.ofHours(1));
     private static final JobTable JOBS = new JobTable(
-            "queued_mail", "id", "due_at", "attempts", new Backoff(Duration.ofSeconds(30), Duration.ofHours(1)));
+            "queued_mail", "id", "due_at", "attempts", new Backoff(MailAttempts.LEASE, MailAttempts.LEASE));
 
     private final Tenancy tenancy;
     private final Sql sql;
     private final Mails mails;
     private final Clock clock;
 
-    private record Due(String id, String recipient, String subject, String body) {}
+    private record Due(String id, String recipient, String subject, String body, int attempts) {}
 
     MailQueue(Tenancy tenancy, Sql sql, Mails mails, Clock clock) {
         this.tenancy = tenancy;
@@ -94,7 +95,8 @@ public class MailQueue {
                             row.getString("id"),
                             row.getString("recipient"),
                             row.getString("subject"),
-                            row.getString("body"))));
+                            row.getString("body"),
+                            row.getInt("attempts"))));
             if (due.isEmpty()) {
                 return;
             }
@@ -103,10 +105,15 @@ public class MailQueue {
     }
 
     private void send(Due due) {
-        try {
-            mails.attempt(due.id(), due.recipient(), due.subject(), due.body(), due.subject(), html(due.body()));
-        } catch (RuntimeException failed) {
-            LOG.warnf("mail %s was not sent and is tried again: %s", due.id(), failed.toString());
+        Outcome outcome =
+                mails.attempt(due.id(), due.recipient(), due.subject(), due.body(), due.subject(), html(due.body()));
+        if (!outcome.isFinal()) {
+            Duration pause = outcome == Outcome.UNANSWERED ? RETRY.max() : RETRY.pause(due.attempts() - 1);
+            tenancy.worker(() -> sql.update(
+                    "update queued_mail set due_at = now() + ?2 * interval '1 second'"
+                            + " where id = cast(?1 as uuid) and due_at is not null",
+                    due.id(),
+                    pause.toSeconds()));
             return;
         }
         tenancy.worker(() -> sql.update("update queued_mail set due_at = null where id = cast(?1 as uuid)", due.id()));

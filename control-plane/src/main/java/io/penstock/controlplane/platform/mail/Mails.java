@@ -1,32 +1,27 @@
 package io.penstock.controlplane.platform.mail;
 
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.penstock.support.mail.MailAttempts;
+import io.penstock.support.mail.MailAttempts.Outcome;
 import io.quarkus.mailer.Mail;
 import io.quarkus.mailer.reactive.ReactiveMailer;
 import io.quarkus.runtime.Startup;
-import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.jboss.logging.Logger;
 
 /** Sends mails in our dress, as text and HTML, with a few tries. Blocks: not on the way of an answer. */
 @Startup
 @ApplicationScoped
 public class Mails {
-    private static final Logger LOG = Logger.getLogger(Mails.class);
     private static final int ATTEMPTS = 3;
-    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(15);
 
     private final ReactiveMailer mailer;
-    private final Vertx vertx;
     private final URI publicUrl;
-    private final Counter sent;
-    private final Counter failures;
+    private final MailAttempts attempts;
 
     Mails(
             ReactiveMailer mailer,
@@ -34,56 +29,29 @@ public class Mails {
             @ConfigProperty(name = "penstock.public-url") URI publicUrl,
             MeterRegistry registry) {
         this.mailer = mailer;
-        this.vertx = vertx;
         this.publicUrl = publicUrl;
-        var attempts = Counter.builder("penstock.mail.attempts")
-                .description("Attempts to hand a mail to the SMTP server.")
-                .withRegistry(registry);
-        sent = attempts.withTag("outcome", "sent");
-        failures = attempts.withTag("outcome", "failed");
+        this.attempts = new MailAttempts(vertx, registry);
     }
 
     /** `html` is what stands below the title; text of users in it must be {@link #escaped}. */
     public void send(String to, String subject, String text, String title, String html) {
         Mail mail = Mail.withText(to, subject, text).setHtml(page(title, html));
         for (int attempt = 1; ; attempt++) {
-            try {
-                sendOnce(mail);
+            Outcome outcome = attempts.attempt("attempt " + attempt + " of " + ATTEMPTS, () -> mailer.send(mail));
+            if (outcome != Outcome.FAILED || attempt == ATTEMPTS) {
                 return;
-            } catch (RuntimeException failed) {
-                LOG.warnf("a mail was not sent, attempt %d of %d: %s", attempt, ATTEMPTS, failed.toString());
-                if (attempt == ATTEMPTS) {
-                    return;
-                }
-                LockSupport.parkNanos(Duration.ofSeconds(2L * attempt).toNanos());
             }
+            LockSupport.parkNanos(Duration.ofSeconds(2L * attempt).toNanos());
         }
     }
 
     /** One attempt, for a caller that retries by itself. Each attempt at a mail passes the same {@code id}. */
-    public void attempt(String id, String to, String subject, String text, String title, String html) {
-        sendOnce(Mail.withText(to, subject, text)
+    public Outcome attempt(String id, String to, String subject, String text, String title, String html) {
+        Mail mail = Mail.withText(to, subject, text)
                 .setHtml(page(title, html))
                 .addHeader("Message-ID", "<" + id + "@" + publicUrl.getHost() + ">")
-                .addHeader("Auto-Submitted", "auto-generated"));
-    }
-
-    /**
-     * On an event loop: from another thread the client may begin to listen on a new connection only after the server's greeting
-     * has come, and then waits for it for ever.
-     */
-    private void sendOnce(Mail mail) {
-        try {
-            Uni.createFrom()
-                    .deferred(() -> mailer.send(mail))
-                    .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(ignored -> task.run()))
-                    .await()
-                    .atMost(ATTEMPT_LIMIT);
-            sent.increment();
-        } catch (RuntimeException failed) {
-            failures.increment();
-            throw failed;
-        }
+                .addHeader("Auto-Submitted", "auto-generated");
+        return attempts.attempt(id, () -> mailer.send(mail));
     }
 
     /** An address of the console. */

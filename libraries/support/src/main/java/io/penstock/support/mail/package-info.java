@@ -1,2 +1,2 @@
-/** Rules for e-mail addresses that the services share. */
+/** Rules for e-mail addresses and sending that the services share. */
 package io.penstock.support.mail;
