@@ -24,7 +24,7 @@ test('the check goes from a login to a stored message', () => {
 
 test('the check names the step that failed, and still deletes its tenant', () => {
   const result = check(5);
-  expect(result.stdout).toMatch(/FAILED +create a stream: .*replicas/);
+  expect(result.stdout).toMatch(/FAILED +create a stream: .*no suitable peers/);
   expect(result.stdout).toMatch(/ok +delete the account/);
   expect(result.status).toBe(1);
   expect(check(1, 'wrong').stdout).toContain('Keycloak refuses the credentials of penstock-control-plane');
