@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingNodes.GROUP;
 import static io.penstock.jetstream.TestingNodes.OTHER;
 import static io.penstock.jetstream.TestingNodes.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNodes.Inbox;
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One connection to n2 pipelines publishes while a stream leaves n1, which hears late that the move has ended. */
@@ -20,19 +22,27 @@ class MoveOrderTest {
     private TestingNodes nodes;
     private Inbox acks;
     private int sent;
+    private boolean withReply = true;
+    private boolean noAck;
 
     private void start(String region) {
         nodes = new TestingNodes(11, region);
         nodes.moveLeader("n1");
         nodes.moveOther("n2");
-        nodes.create("S", "\"subjects\":[\"s.>\"]");
+        nodes.create("S", "\"subjects\":[\"s.>\"],\"no_ack\":" + noAck);
         nodes.lateness.put("n1", SECOND / 10);
         acks = nodes.new Inbox("acks.*");
     }
 
     private void publish() {
         sent++;
-        nodes.router.client("n2").publish("s.x", "acks." + sent, new byte[0], new byte[0]);
+        nodes.router
+                .client("n2")
+                .publish(
+                        "s.x",
+                        withReply ? "acks." + sent : null,
+                        new byte[0],
+                        Integer.toString(sent).getBytes(UTF_8));
         nodes.cluster.run(SECOND / 500);
     }
 
@@ -155,10 +165,24 @@ class MoveOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "east"})
-    void storesNothingThatTheSourceForwardsAfterTheHoldTimedOut(String region) {
+    void failsWhatTheSourceForwardsAfterTheHoldTimedOut(String region) {
         moveUnderLoad(region, 5 * SECOND);
         publishForASecond();
         assertSomeFailAndTheRestIsInOrder();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',false,false", "east,false,false", "'',true,false", "'',false,true"})
+    void storesLatePublishesWhosePublisherWouldNotLearnOfTheirLoss(String region, boolean noAck, boolean newLeader) {
+        this.noAck = noAck;
+        withReply = noAck;
+        moveUnderLoad(region, 5 * SECOND);
+        if (newLeader) {
+            nodes.moveOther("n3");
+        }
+        publishForASecond();
+        nodes.cluster.run(8 * SECOND);
+        assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
     }
 
     @Test

@@ -145,6 +145,36 @@ class PausesWireTest {
     }
 
     @Test
+    void publishesToOneReplicaAreResentWhenItScalesUp() throws Exception {
+        try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
+            long before = resent(0);
+            for (String stream : List.of("GROWS1", "GROWS2", "GROWS3")) {
+                client.stream(stream, "'num_replicas':1");
+                var moved = CompletableFuture.runAsync(() -> {
+                    client.require("STREAM.UPDATE." + stream, "{'name':'" + stream + "','num_replicas':3}");
+                    nodes.awaitWhole(0, stream, 3);
+                });
+                for (int sequence = 1; !moved.isDone(); sequence++) {
+                    var ack = client.request(stream, null, "", TestingClient.PATIENCE);
+                    assertThat(ack.path("seq").asInt()).isEqualTo(sequence);
+                }
+                moved.get();
+            }
+            assertThat(resent(0)).isGreaterThan(before);
+        }
+    }
+
+    private long resent(int node) throws Exception {
+        return nodes.node(node)
+                .get("metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("penstock_account_resent_requests_total"))
+                .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    @Test
     void anAckThatOnlyAnotherSubscriberTakesGetsNoRefusal() throws Exception {
         try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
             client.stream("IDLE", "'num_replicas':3");

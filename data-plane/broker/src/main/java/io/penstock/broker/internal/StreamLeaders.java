@@ -23,7 +23,8 @@ public interface StreamLeaders {
     interface Target {
         Key key();
 
-        boolean isReplicated();
+        /** Whether another leader can take over: the stream is replicated, or it is moving. */
+        boolean leaderMayChange();
 
         /** The last known leader. Null if the stream is gone, or its group has had no quorum for {@link #MAX_WAIT_NANOS}. */
         Leader leader();

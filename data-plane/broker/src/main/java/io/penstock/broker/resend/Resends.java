@@ -74,7 +74,7 @@ public final class Resends implements LeaderRouter.Resender {
         boolean take(Router router, Envelope message, Target stream) {
             StreamSender sender = byStream.get(stream.key());
             if (sender == null) {
-                if (!stream.isReplicated() || stream.leader() == null) {
+                if (!stream.leaderMayChange() || stream.leader() == null) {
                     return false;
                 }
                 sender = new StreamSender(node.identity().name(), router, identity, message.account(), stream);

@@ -47,7 +47,7 @@ final class StreamSender {
     boolean take(Envelope message, Target current, long now) {
         account = message.account();
         stream = current;
-        if (!followLeader(now) || !(stream.isReplicated() || queue.hasOpenRequests())) {
+        if (!followLeader(now) || !(stream.leaderMayChange() || queue.hasOpenRequests())) {
             return false;
         }
         RequestId.Kind kind = ClientRequest.kindOf(message);

@@ -179,8 +179,8 @@ public final class ClusterLeaders implements StreamLeaders {
         }
 
         @Override
-        public boolean isReplicated() {
-            return solo == null;
+        public boolean leaderMayChange() {
+            return solo == null || !assignment.target().isEmpty();
         }
 
         @Override

@@ -104,6 +104,9 @@ public final class RecordApplier {
 
     /** The records that have nothing to report. */
     private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
+        if (stream.phase() == Phase.IMPORTING && stream.generation() != 0) {
+            stream.movedInAt = now;
+        }
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
             case SCHEMAS -> {

@@ -73,6 +73,9 @@ public final class StreamMachine implements Checkpointed {
     private StreamPlacement placement = StreamPlacement.ALONE;
     private String failure;
 
+    /** The time of the last record that brought state from another group, or 0. It is not saved. */
+    long movedInAt;
+
     /** Set by the checkpointer when a write failed: what was frozen is not on disk. */
     private volatile boolean checkpointFailed;
 
@@ -302,6 +305,10 @@ public final class StreamMachine implements Checkpointed {
     private void enter(StreamPlacement next) {
         place(next);
         messages.events().phaseChanged();
+    }
+
+    public boolean movedInSince(long time) {
+        return movedInAt != 0 && movedInAt >= time;
     }
 
     /** Takes no more changes, because of this version of the metadata. */

@@ -24,7 +24,8 @@ import java.util.zip.CRC32C;
  *
  * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
  * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
- * times out or this group's leader changes, direct publishes go first, and what the source forwards afterwards is not stored.
+ * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
+ * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
@@ -34,7 +35,7 @@ public final class ForwardedPublishes {
     private static final long LINGER = 1_000_000_000L;
 
     /** The other side is not waited for any longer. */
-    private static final long LONGEST = 30_000_000_000L;
+    static final long LONGEST = 30_000_000_000L;
 
     /** The hold ends when the source forwards nothing for this long, because it may have died. */
     private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
@@ -83,12 +84,16 @@ public final class ForwardedPublishes {
     /** Whether a direct publish went ahead before the source had caught up. */
     private boolean overtaken;
 
+    /** Whether this leader took direct publishes that {@link #balance} lacks. Their copies cannot be recognised. */
+    private final boolean untracked;
+
     /**
-     * @param overtaken whether this leader has already taken a direct publish
+     * @param untracked whether this leader has already taken a direct publish
      * @param over runs when nothing is to be told apart any more
      */
-    ForwardedPublishes(GroupLoop loop, boolean regional, boolean overtaken, Runnable over) {
-        this.overtaken = overtaken;
+    ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable over) {
+        this.untracked = untracked;
+        this.overtaken = untracked;
         this.regional = regional;
         this.loop = loop;
         this.over = over;
@@ -224,7 +229,6 @@ public final class ForwardedPublishes {
     /**
      * Takes what the leader of the group before passes on.
      *
-     * @param refused gets the reply subject of an overtaken publish that has no direct copy
      * @param caughtUp whether all that follows was routed after the nodes learned of this leader's subscription
      */
     void passedOn(
@@ -232,18 +236,19 @@ public final class ForwardedPublishes {
             boolean caughtUp,
             Function<InboundMessage, PublishCommand> commands,
             Consumer<PublishCommand> taken,
-            Consumer<String> refused) {
+            PublishReplies replies) {
         boolean last = in.bool();
         while (in.hasMore()) {
             boolean early = in.bool();
             String subject = in.latin();
             String reply = in.bool() ? in.latin() : null;
             PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
-            if (overtaken) {
+            if (overtaken && replies.wanted(reply)) {
+                // Any other may have a direct copy here, which gets the answer.
                 if (early || regional) {
-                    refused.accept(reply);
+                    replies.notTaken(reply);
                 }
-            } else if (early || isNew(command)) {
+            } else if (early || regional || (!untracked && isNew(command))) {
                 taken.accept(command);
             }
         }

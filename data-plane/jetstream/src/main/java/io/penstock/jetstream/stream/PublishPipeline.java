@@ -72,6 +72,10 @@ final class PublishPipeline {
         if (writer.machine().features().schemas().exists()) {
             schemasChanged();
         }
+        // The source of a move may still forward to a leader that did not import the stream.
+        if (writer.machine().movedInSince(loop.now() - ForwardedPublishes.LONGEST)) {
+            arrived(false);
+        }
     }
 
     /** Takes a message; on the publisher's event loop. */
@@ -335,7 +339,7 @@ final class PublishPipeline {
     /** The leader of the group before heard publishes. */
     void passedOn(ByteReader messages, boolean caughtUp) {
         arrived(false);
-        arrival.passedOn(messages, caughtUp, this::command, this::takePassedOn, writer.replies()::notTaken);
+        arrival.passedOn(messages, caughtUp, this::command, this::takePassedOn, writer.replies());
     }
 
     private void takePassedOn(PublishCommand command) {

@@ -73,7 +73,8 @@ final class PublishReplies {
         }
     }
 
-    private boolean wanted(String reply) {
+    /** Whether the publisher gets an answer. */
+    boolean wanted(String reply) {
         return reply != null && !machine.config().noAck();
     }
 

@@ -134,7 +134,8 @@ public final class Candidacy {
     /**
      * Whether this replica must refuse a request, because each acknowledgement promises the leader that no other gets a vote
      * for an election timeout. A candidate that held a pre-vote is refused if the leader was heard since. A candidate that
-     * held none was told to stand by the leader, or knows that the leader is gone. A leader refuses all pre-votes.
+     * held none was told to stand by the leader, or knows that the leader is gone. A leader refuses all pre-votes. A vote
+     * that is allowed counts as under way from here on, so that no promise is given between the check and the vote.
      */
     public synchronized boolean breaksPromise(ElectionView view, VoteRequest request, long now) {
         if (request.preVote()) {
