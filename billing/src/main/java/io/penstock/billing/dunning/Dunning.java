@@ -11,6 +11,7 @@ import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.CardCollections;
 import io.penstock.billing.payment.CollectionChanged;
+import io.penstock.billing.payment.ProviderFailed;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.store.DueRows;
 import io.penstock.billing.store.Transactions;
@@ -148,6 +149,13 @@ public class Dunning {
         evaluate(event.orgId());
     }
 
+    void providerFailed(@Observes ProviderFailed event) {
+        sql.update("""
+                update dunning_case set postponed_step = next_step, postponed_until = ? where org_id = ? and next_step_at < ?
+                """, event.graceUntil(), event.orgId(), event.graceUntil());
+        evaluate(event.orgId());
+    }
+
     /** Another plan may have other days. */
     void planChanged(@Observes SubscriptionChanged event) {
         if (caseOf(event.orgId()).isPresent()) {
@@ -231,9 +239,14 @@ public class Dunning {
 
     private Ladder ladder(String orgId) {
         PlanVersion.Dunning days = subscriptions.current(orgId).plan().dunning();
-        return days == null
+        Ladder planned = days == null
                 ? new Ladder(null, null, null)
                 : new Ladder(days.restrictAfterDays(), days.suspendAfterDays(), days.pendingDeletionAfterDays());
+        return sql.first(
+                        "select postponed_step, postponed_until from dunning_case where org_id = ? and postponed_step is not null",
+                        row -> planned.postponing(Step.valueOf(row.getString(1)), Sql.instant(row, "postponed_until")),
+                        orgId)
+                .orElse(planned);
     }
 
     private static boolean restricts(Step step) {

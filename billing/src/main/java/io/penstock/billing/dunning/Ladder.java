@@ -56,7 +56,12 @@ public final class Ladder {
     public record Position(
             Step step, Instant since, Step next, Instant nextAt, Instant reminderAt, Instant changesAt) {}
 
+    private record Postponed(int index, Instant until) {}
+
     private final List<Integer> days;
+
+    /** Null unless a step is postponed. */
+    private final Postponed postponed;
 
     /** Takes the days after the due date on which restriction, suspension and pending deletion begin; null ends the ladder. */
     public Ladder(Integer restrictDay, Integer suspendDay, Integer pendingDeletionDay) {
@@ -72,6 +77,17 @@ public final class Ladder {
             all.add(day);
         }
         days = List.copyOf(all);
+        postponed = null;
+    }
+
+    private Ladder(List<Integer> days, Postponed postponed) {
+        this.days = days;
+        this.postponed = postponed;
+    }
+
+    /** A ladder on which this step begins no earlier than {@code until}. Later steps keep their distance from it. */
+    Ladder postponing(Step step, Instant until) {
+        return new Ladder(days, new Postponed(step.ordinal(), until));
     }
 
     /**
@@ -108,6 +124,11 @@ public final class Ladder {
     }
 
     private Instant start(Instant dueAt, int index) {
-        return dueAt.plus(Duration.ofDays(days.get(index)));
+        Instant planned = dueAt.plus(Duration.ofDays(days.get(index)));
+        if (postponed == null || index < postponed.index) {
+            return planned;
+        }
+        Instant earliest = postponed.until.plus(Duration.ofDays(days.get(index) - days.get(postponed.index)));
+        return earliest.isAfter(planned) ? earliest : planned;
     }
 }

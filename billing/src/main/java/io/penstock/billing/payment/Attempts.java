@@ -173,6 +173,8 @@ class Attempts {
                 LOG.warnf("payment %s of %s has no outcome yet: %s", payment.id, payment.orgId, unknown.cause());
                 if (payment.kind == Payment.Kind.AUTOMATIC) {
                     collections.stalled(payment.orgId, payment.invoiceId);
+                } else if (payment.invoiceId != null) {
+                    collections.providerFailed(payment.orgId);
                 }
             }
         }

@@ -28,12 +28,19 @@ public class CardCollections {
     private final BillingClock clock;
     private final Invoices invoices;
     private final Event<CollectionChanged> changes;
+    private final Event<ProviderFailed> failures;
 
-    CardCollections(Sql sql, BillingClock clock, Invoices invoices, Event<CollectionChanged> changes) {
+    CardCollections(
+            Sql sql,
+            BillingClock clock,
+            Invoices invoices,
+            Event<CollectionChanged> changes,
+            Event<ProviderFailed> failures) {
         this.sql = sql;
         this.clock = clock;
         this.invoices = invoices;
         this.changes = changes;
+        this.failures = failures;
     }
 
     /** When the card was first declined for an invoice that is still unpaid. */
@@ -54,7 +61,7 @@ public class CardCollections {
                 .orElse(invoice.dueAt());
     }
 
-    /** Records that a charge got no outcome. A stall that begins after the due date gives no more time. */
+    /** Records that a charge got no outcome. A stall that begins after the due date only postpones the next step. */
     void stalled(String orgId, String invoiceId) {
         Instant now = clock.now();
         sql.update("""
@@ -63,7 +70,11 @@ public class CardCollections {
                     then ? else c.grace_until end
                 from invoice i where i.id = c.invoice_id and i.id = ?
                 """, now, now, now.plus(GRACE), invoiceId);
-        changes.fire(new CollectionChanged(orgId));
+        providerFailed(orgId);
+    }
+
+    void providerFailed(String orgId) {
+        failures.fire(new ProviderFailed(orgId, clock.now().plus(GRACE)));
     }
 
     void issued(@Observes InvoiceIssued event) {

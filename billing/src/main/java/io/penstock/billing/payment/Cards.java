@@ -82,7 +82,10 @@ class Cards {
         } catch (ProviderException failed) {
             LOG.warnf("no card entry for %s: %s", orgId, failed.getMessage());
             // No card can be tested without a page, so the try does not count.
-            transactions.tenant(orgId, () -> sql.update("delete from card_entry where seq = ?", opening.seq()));
+            transactions.change(orgId, () -> {
+                collections.providerFailed(orgId);
+                return sql.update("delete from card_entry where seq = ?", opening.seq());
+            });
             throw ProblemException.of(
                     ErrorCode.UNAVAILABLE, "The card provider is not available at the moment. Try again.");
         }

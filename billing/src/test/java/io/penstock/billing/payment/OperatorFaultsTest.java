@@ -2,6 +2,7 @@ package io.penstock.billing.payment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.billing.payment.stripe.TestingStripe.Fault;
 import io.quarkus.test.junit.QuarkusTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,45 @@ class OperatorFaultsTest extends PayingTest {
         pass(Duration.ofHours(2));
         assertThat(standing(org)).startsWith("suspended");
         api().delete(org.path("/payment-method"));
+    }
+
+    @Test
+    void anOverdueTenantWhoseChargeStallsIsNotRestricted() {
+        Org org = overdueOrg();
+        stripe.deleteCustomerOf(addCard(org));
+        pass(Duration.ofHours(2));
+        for (int i = 0; i < 6; i++) {
+            pass(Duration.ofDays(5));
+        }
+        api().delete(org.path("/payment-method"));
+        isRestrictedAWeekLater(org);
+    }
+
+    @Test
+    void anOverdueTenantWhoCannotEnterACardIsNotRestricted() {
+        Org org = overdueOrg();
+        stripe.faults(request -> Fault.ERROR_BEFORE);
+        for (int i = 0; i < 4; i++) {
+            pass(Duration.ofDays(5));
+            api().post(org.path("/payment-method/actions/set-up-card"), "").expect(503);
+        }
+        stripe.reset();
+        isRestrictedAWeekLater(org);
+    }
+
+    private Org overdueOrg() {
+        Org org = payingOrg();
+        issue(org, 2900);
+        pass(Duration.ofDays(15));
+        assertThat(standing(org)).startsWith("past_due");
+        return org;
+    }
+
+    private void isRestrictedAWeekLater(Org org) {
+        pass(Duration.ofDays(6));
+        assertThat(standing(org)).startsWith("past_due");
+        pass(Duration.ofDays(2));
+        assertThat(standing(org)).startsWith("restricted");
     }
 
     private void staysActiveForAMonth(Org org) {
