@@ -24,8 +24,11 @@ public final class MailAttempts {
     /** A send cannot be cancelled, so giving up early would duplicate the mail. */
     private static final int ANSWER_MINUTES = 10;
 
-    /** The size of the client's pool. Attempts that queued there during a stall would all go out afterwards. */
-    private static final int MAX_OPEN = 10;
+    /** Attempts that queued in the client during a stall would all go out afterwards. */
+    static final int MAX_OPEN = 10;
+
+    /** The client never closes a silent connection. After this time it no longer counts as open; the client's pool has spare room. */
+    private static final Duration ABANDON_AFTER = Duration.ofMinutes(30);
 
     private static final Pattern RECIPIENT_REFUSED = Pattern.compile("recipient address not accepted: 5");
 
@@ -50,11 +53,17 @@ public final class MailAttempts {
 
     private final Semaphore open = new Semaphore(MAX_OPEN, true);
     private final Vertx vertx;
+    private final Duration abandonAfter;
     private final Counter sent;
     private final Counter refused;
     private final Counter failed;
 
     public MailAttempts(Vertx vertx, MeterRegistry registry) {
+        this(vertx, registry, ABANDON_AFTER);
+    }
+
+    MailAttempts(Vertx vertx, MeterRegistry registry, Duration abandonAfter) {
+        this.abandonAfter = abandonAfter;
         this.vertx = vertx;
         var attempts = Counter.builder("penstock.mail.attempts")
                 .description("Attempts to hand a mail to the SMTP server.")
@@ -91,6 +100,9 @@ public final class MailAttempts {
         return Uni.createFrom()
                 .<Void>deferred(send::get)
                 .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(_ -> task.run()))
+                .ifNoItem()
+                .after(abandonAfter)
+                .fail()
                 .onTermination()
                 .invoke(() -> open.release())
                 .subscribeAsCompletionStage();
