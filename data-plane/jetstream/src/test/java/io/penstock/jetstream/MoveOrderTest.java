@@ -183,6 +183,11 @@ class MoveOrderTest {
         publishForASecond();
         nodes.cluster.run(8 * SECOND);
         assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
+        assertThat(IntStream.rangeClosed(1, sent)
+                        .mapToObj(seq -> nodes.api("STREAM.MSG.GET.S", "{\"seq\":" + seq + "}")
+                                .at("/message/data")
+                                .asText()))
+                .doesNotHaveDuplicates();
     }
 
     @Test
