@@ -193,6 +193,7 @@ final class RestoreRun {
         Nodes nodes = context.nodes(
                 installation, overview.regions(), "restore " + source.backup().id());
         StreamRestore streams = new StreamRestore(nodes, source.backup(), manifest.streams(), context.workers());
+        streams.awaitClusters(Duration.ofMinutes(choices.waitMinutes));
         if (stage != Stage.STREAMS_STARTED) {
             NewerMqttStreams newer = NewerMqttStreams.find(nodes, manifest.streams(), context.workers());
             List<String> existing = choices.keepStreams ? List.of() : streams.existing(newer);

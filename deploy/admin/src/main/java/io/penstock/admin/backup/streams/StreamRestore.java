@@ -7,11 +7,14 @@ import io.penstock.admin.backup.archive.Manifest.StreamCopy;
 import io.penstock.admin.backup.service.AccountGoneException;
 import io.penstock.admin.backup.service.Installation.Region;
 import io.penstock.admin.backup.work.Workers;
+import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Json;
+import io.penstock.admin.support.Pause;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** Sends a backup's streams to the nodes. A stream that exists is never overwritten, so a restore can be repeated. */
 public final class StreamRestore {
     private static final int CHUNK_BYTES = 512 << 10;
+    private static final Duration CLUSTER_POLL = Duration.ofSeconds(5);
 
     /** A node verifies the archive, loads it and copies it to the replicas before it answers the last request. */
     private static final long LOADED_BYTES_PER_SECOND = 1 << 20;
@@ -56,6 +60,36 @@ public final class StreamRestore {
                 .forEach(stream -> byAccount
                         .computeIfAbsent(stream.account(), _ -> new ArrayList<>())
                         .add(stream));
+    }
+
+    /**
+     * Waits until JetStream answers in each region that has streams. A node takes connections at once, but a new cluster
+     * forms only when all its nodes run. After the limit, the next steps report what is missing.
+     */
+    public void awaitClusters(Duration limit) {
+        workers.progress().phase("Waiting until the nodes have formed their cluster");
+        long deadline = System.nanoTime() + limit.toNanos();
+        nodes.regions().forEach(region -> awaitCluster(region, deadline));
+    }
+
+    /** Takes the accounts in turn, because the nodes may refuse one of them. */
+    private void awaitCluster(Region region, long deadline) {
+        Queue<String> accounts = new ArrayDeque<>(byAccount.keySet());
+        accounts.removeIf(account ->
+                byAccount.get(account).stream().map(StreamCopy::region).noneMatch(region.name()::equals));
+        while (!accounts.isEmpty() && System.nanoTime() - deadline < 0) {
+            String account = accounts.remove();
+            try (Link link = nodes.link(account, region)) {
+                link.api("STREAM.NAMES", Json.object());
+                return;
+            } catch (AccountGoneException _) {
+                // It was deleted before the databases were dumped.
+            } catch (IOException e) {
+                workers.progress().say("  " + region.name() + " is not ready: " + AdminException.reason(e));
+                accounts.add(account);
+                Pause.of(CLUSTER_POLL);
+            }
+        }
     }
 
     /** The backup's streams that the nodes have already, apart from newer MQTT streams. */

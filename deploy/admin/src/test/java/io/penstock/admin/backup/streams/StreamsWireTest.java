@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -216,6 +217,33 @@ class StreamsWireTest {
         streams.catchUp();
 
         assertThat(streams.copies()).extracting(Manifest.StreamCopy::name).containsExactly("FIRST");
+    }
+
+    @Test
+    void waitsForTheLastNodeOfANewCluster() throws IOException {
+        create("S");
+        List<Manifest.StreamCopy> copies = copy().copies();
+        int early = ServerProcess.freePort();
+        int late = ServerProcess.freePort();
+        String cluster = """
+                cluster { name: c, listen: "127.0.0.1:%%d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d"] }
+                """.formatted(early, late);
+        try (ServerProcess first = startNode("early", ServerProcess.freePort(), cluster.formatted(early))) {
+            Installation.Region region = new Installation.Region("local", List.of(first.url()), true);
+            Nodes target = new Nodes(List.of(region), logins, OutgoingTls.of(Optional.empty()), Duration.ofSeconds(1));
+            StreamRestore restore = new StreamRestore(target, backup, copies, workers);
+            var formed = CompletableFuture.runAsync(() -> restore.awaitClusters(Duration.ofMinutes(3)));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> formed.isDone() || output.toString().contains("local is not ready"));
+            assertThat(formed).isNotDone();
+
+            try (ServerProcess _ = startNode("late", ServerProcess.freePort(), cluster.formatted(late))) {
+                assertThat(formed).succeedsWithin(Duration.ofMinutes(2));
+                restore.restore(/* survivors= */ false);
+                assertThat(restore.creationTimes()).containsOnlyKeys(copies);
+            }
+        }
     }
 
     @Test
