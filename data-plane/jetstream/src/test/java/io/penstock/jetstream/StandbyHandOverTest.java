@@ -229,6 +229,35 @@ class StandbyHandOverTest extends TestingFailover {
         assertThat(east.messages("X_M") + east.messages("NEXT_M")).isOne();
     }
 
+    @Test
+    void standbysThatNeedEachOthersRedrivenJobsWaitUntilOneConsumerIsDone() {
+        queueWithDeadLetters();
+        west.stream("X", "'subjects':['x','bulk'],'max_msgs':3" + QUEUE);
+        east.stream("X_M", mirrorOf("X"));
+        west.consumer("X", "c", "'filter_subject':'x'," + DEAD_LETTERS);
+        west.json("x", "x");
+        settle();
+        regions.cut(eastRegion);
+        for (String consumer : List.of("S.c", "X.c")) {
+            west.request(pull(west, consumer, 1).getFirst().reply(), "+TERM");
+            west.ok("CONSUMER.REDRIVE." + consumer, "{'all':true}");
+            settle();
+        }
+        regions.heal();
+        for (int i = 0; i < 60; i++) {
+            west.json("bulk", "x".repeat(200_000));
+            regions.run(SECOND);
+        }
+        List<String> standbys = List.of("M", "X_M", "NEXT_M");
+        assertThat(standbys)
+                .map(name -> east.info(name).at("/failover/error").asText())
+                .allMatch(error -> error.contains("acknowledge their redriven jobs"));
+        assertThat(east.messages("X_M")).isLessThan(35);
+        assertThat(work(west, "S.c", 9)).containsExactly("1");
+        regions.run(10 * SECOND);
+        assertThat(standbys).noneMatch(name -> east.info(name).get("failover").has("error"));
+    }
+
     private void slowRedrive(int jobs) {
         queueWithDeadLetters();
         publish(west, 2, jobs);
@@ -288,7 +317,7 @@ class StandbyHandOverTest extends TestingFailover {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"source", "subjects", "consumer"})
+    @ValueSource(strings = {"source", "source through a consumer", "subjects", "consumer"})
     void aReceiverThatWasDisconnectedBeforeTheCutIsAwaited(String removed) {
         mirrored("S", QUEUE);
         west.stream("NEXT", "'subjects':['dead']");
@@ -299,6 +328,9 @@ class StandbyHandOverTest extends TestingFailover {
         deafen("S");
         if (removed.equals("source")) {
             west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['dead'],'sources':[{'name':'S'}]"));
+        } else if (removed.startsWith("source")) {
+            sourceConsumer("S", "s.a");
+            west.ok("STREAM.UPDATE.NEXT", config("NEXT", "'subjects':['dead']" + sourceThroughConsumer("S")));
         } else {
             west.consumer("S", "c", DEAD_LETTERS);
             terminate(west);

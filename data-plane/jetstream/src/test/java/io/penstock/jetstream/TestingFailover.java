@@ -32,6 +32,16 @@ abstract class TestingFailover {
         settle();
     }
 
+    /** Makes the consumer through which {@link #sourceThroughConsumer} reads. */
+    void sourceConsumer(String stream, String filter) {
+        String consumer = "'durable_name':'out','ack_policy':'flow_control','deliver_subject':'from.%s','filter_subject':'%s'".formatted(stream, filter);
+        west.ok("CONSUMER.CREATE." + stream + ".out", "{'stream_name':'" + stream + "','config':{" + consumer + "}}");
+    }
+
+    static String sourceThroughConsumer(String stream) {
+        return ",'sources':[{'name':'%s','consumer':{'name':'out','deliver_subject':'from.%s'}}]".formatted(stream, stream);
+    }
+
     void settle() {
         regions.run(3 * SECOND);
     }

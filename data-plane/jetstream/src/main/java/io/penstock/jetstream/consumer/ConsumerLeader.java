@@ -1,5 +1,9 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
+import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.protocol.Subjects;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.ack.AckBody;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
@@ -323,6 +327,11 @@ public final class ConsumerLeader {
         }
         if (delivery.answerFlowControl(subject) && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             lastUsed = context.loop().steady();
+            String receiver = Headers.value(headers, Source.RECEIVER_HEADER);
+            // The reader of a share answers on another subject, and must not hold up this account's standbys.
+            if (receiver != null && receiver.length() <= StreamConfigRules.MAX_NAME && subject.startsWith("$JS.FC.")) {
+                ReceiverNotes.write(context.group(), context.machine(), Subjects.toUtf8(receiver), false);
+            }
             acks.ackAll(Math.min(lastStream(headers), live().deliveredStream()));
         }
     }

@@ -40,6 +40,7 @@ sealed interface CutAnswer {
      * @param stateBytes the heap of the origin's state beside its store
      * @param progress in urgent cuts, changes whenever the origin hands a message over
      * @param receivers those since the standby's last cut
+     * @param redriven in urgent cuts, whether a consumer has redriven jobs
      */
     record Offer(
             long heldNanos,
@@ -50,7 +51,7 @@ sealed interface CutAnswer {
             long emptyBytes,
             long stateBytes,
             long progress,
-            List<Receiver> receivers)
+            List<Receiver> receivers, boolean redriven)
             implements CutAnswer {
         @Override
         public byte[] encode() {
@@ -61,7 +62,7 @@ sealed interface CutAnswer {
                     .varint(emptyBytes)
                     .varint(stateBytes)
                     .int64(progress);
-            return Receivers.write(receivers, out).toBytes();
+            return Receivers.write(receivers, out).bool(redriven).toBytes();
         }
     }
 
@@ -78,7 +79,7 @@ sealed interface CutAnswer {
                         in.varint(),
                         in.varint(),
                         in.hasMore() ? in.int64() : 0,
-                        in.hasMore() ? Receivers.read(in) : List.of());
+                        in.hasMore() ? Receivers.read(in) : List.of(), in.hasMore() && in.bool());
             default -> new Preparing();
         };
     }

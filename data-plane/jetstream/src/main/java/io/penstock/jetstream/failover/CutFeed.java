@@ -211,7 +211,8 @@ final class CutFeed {
                 store.sizeOf(0, 0, 0),
                 machine.memoryBytes() - store.memoryBytes(),
                 request.urgent() ? HandOvers.progress(machine) : 0,
-                machine.features().receivers().since(request.receivers()));
+                machine.features().receivers().since(request.receivers()),
+ request.urgent() && machine.consumers().stream().anyMatch(HandOvers::hasRedriven));
     }
 
     /** Never 0. */

@@ -24,7 +24,7 @@ record CutRequest(
         boolean urgent,
         long deletions,
         long receivers) {
-    /** The counts of a standby that has no cut yet, or is of cluster version 12. */
+    /** The deletions of a standby that has no cut yet, and both counts of one of cluster version 12. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
     ByteWriter write(ByteWriter out) {

@@ -115,14 +115,11 @@ final class CutTaker {
                 Cut.lastIdOf(machine),
                 allConsumers,
                 urgency != Urgency.NONE,
-                seen(StateKind.DELETIONS),
-                seen(StateKind.RECEIVERS));
+                state.config() == null ? CutRequest.UNKNOWN : state.seen(StateKind.DELETIONS),
+                // Jobs also pass through an origin before its standby's first cut.
+                state.cut().id() == 0 ? 0 : state.seen(StateKind.RECEIVERS));
         Asked asked = new Asked(round, urgency, request, loop.now());
         round.ask(FailoverService.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
-    }
-
-    private long seen(StateKind kind) {
-        return state.config() == null ? CutRequest.UNKNOWN : state.seen(kind);
     }
 
     private void answered(Asked asked, ByteReader answer) {
@@ -138,11 +135,12 @@ final class CutTaker {
                     round.end(null);
                 }
             }
-            case CutAnswer.Offer offer
-            when !handOvers.mayFetch(offer) ->
-                round.fail(
-                        "streams pass messages to each other without a pause; pause their consumers for some seconds");
             case CutAnswer.Offer offer -> {
+                String obstacle = handOvers.obstacle(offer);
+                if (obstacle != null) {
+                    round.fail(obstacle);
+                    return;
+                }
                 offeredAt = asked.time + offer.heldNanos();
                 transferring = true;
                 round.atEnd(() -> transferring = false);

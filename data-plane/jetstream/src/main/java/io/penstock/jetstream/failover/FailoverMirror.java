@@ -69,7 +69,7 @@ public final class FailoverMirror implements MirrorFeed {
         this.loop = stream.group().loop();
         this.calls = new LetterCalls(stream.account());
         this.older = new OlderOrigin(stream);
-        this.handOvers = new HandOvers(stream);
+        this.handOvers = new HandOvers(stream, () -> copyNow(Urgency.HAND_OVER, _ -> {}));
         this.cuts = new CutTaker(stream, handOvers);
         // A plain mirror that becomes a standby has its link already.
         this.linked = stream.feature(SourceLinks.class) != null;
@@ -207,7 +207,7 @@ public final class FailoverMirror implements MirrorFeed {
     /** Call it when the round ends. A standby that has stopped for good does not count as one any more. */
     LetterReply answerToSender(Urgency asked, String error) {
         WaitingCut staged = handOvers.staged();
-        if (staged != null && (asked.onlyStages() || staged.receivers().isEmpty())) {
+        if (staged != null && asked.onlyStages()) {
             return LetterReply.ok(staged.encode());
         }
         if (!error.isEmpty() && state.stopped().isEmpty()) {

@@ -5,7 +5,6 @@ import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.binary.ByteReader;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -15,25 +14,27 @@ import java.util.function.Consumer;
  * Follows the waits of a standby whose cut could not be committed, and stays at each standby until that copies again.
  *
  * <p>If the waits lead back to the start, no order of commits is safe. The search goes on until each standby has staged a
- * cut that follows all hand-overs in the cuts of the others. It then has them keep their staged messages, after which the
- * first may commit. Owned by the loop.
+ * cut that follows all hand-overs in the cuts of the others, and until only the first has {@link WaitingCut#redriven} jobs.
+ * It then has them keep their staged messages, after which the first may commit. Owned by the loop.
  */
 final class HandOverSearch {
     private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final String REDRIVEN = "it waits too; if that lasts, let its origin's workers acknowledge their redriven jobs";
 
     private final StreamLeader stream;
     private final LetterCalls calls;
     private final GrowingTimeout timeout = new GrowingTimeout();
-    private final Consumer<WaitingCut> done;
+    private final Consumer<Map<String, WaitingCut>> done;
     private final Map<String, WaitingCut> waiting = new LinkedHashMap<>();
     private final LinkedHashSet<String> due = new LinkedHashSet<>();
     private Urgency step = Urgency.STAGE;
     private boolean cycle;
+    private boolean blocked;
     private String cause;
     private GroupLoop.Timer timer;
 
-    /** @param done gets the cut that need not wait any more, or null if the standby is to wait as usual */
-    HandOverSearch(StreamLeader stream, String cause, Consumer<WaitingCut> done) {
+    /** @param done gets the cuts whose hand-overs are now kept, by standby; none if there is no cycle */
+    HandOverSearch(StreamLeader stream, String cause, Consumer<Map<String, WaitingCut>> done) {
         this.stream = stream;
         this.calls = new LetterCalls(stream.account());
         this.cause = cause;
@@ -49,10 +50,15 @@ final class HandOverSearch {
         return cause;
     }
 
+    /** Whether it stays at another standby. */
+    boolean isBlocked() {
+        return blocked;
+    }
+
     private void note(String standby, WaitingCut cut) {
         if (!cut.equals(waiting.put(standby, cut))) {
             due.addAll(cut.receivers());
-            cycle |= cut.receivers().contains(stream.name());
+            cycle |= cut.receivers().contains(stream.name()) || cut.receivers().isEmpty();
         }
     }
 
@@ -63,11 +69,11 @@ final class HandOverSearch {
             due.addAll(waiting.keySet());
         }
         if (due.isEmpty()) {
-            done.accept(cycle ? waiting.get(stream.name()) : null);
+            done.accept(cycle ? waiting : Map.of());
         } else if (isStandby(due.getFirst())) {
             calls.ask(due.getFirst(), FailoverService.stage(step == Urgency.KEEP), timeout.nanos(), this::answered);
         } else {
-            done.accept(null);
+            done.accept(Map.of());
         }
     }
 
@@ -80,17 +86,32 @@ final class HandOverSearch {
     private void answered(LetterReply reply) {
         if (!reply.isOk()) {
             timeout.failed(reply);
-            cause = WaitingCut.cause(due.getFirst(), reply.error());
-            timer = stream.group().loop().schedule(RETRY_NANOS, this::next);
+            retry(reply.error());
             return;
         }
+        WaitingCut cut = WaitingCut.of(reply);
+        if (step == Urgency.STAGE && cut != null && cut.redriven() && asksAnother()) {
+            retry(REDRIVEN);
+            return;
+        }
+        blocked = false;
         String standby = due.removeFirst();
-        if (reply.body().length == 0) {
+        if (cut == null) {
             waiting.remove(standby);
         } else if (step == Urgency.STAGE) {
-            note(standby, WaitingCut.read(new ByteReader(reply.body())));
+            note(standby, cut);
         }
         next();
+    }
+
+    private boolean asksAnother() {
+        return !due.getFirst().equals(stream.name());
+    }
+
+    private void retry(String error) {
+        blocked = asksAnother();
+        cause = WaitingCut.cause(due.getFirst(), error);
+        timer = stream.group().loop().schedule(RETRY_NANOS, this::next);
     }
 
     void close() {

@@ -1,5 +1,8 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.state.cut.Receivers;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.CutRecord;
@@ -8,10 +11,8 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.cut.Receivers.Receiver;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +23,11 @@ import org.agrona.collections.Hashing;
 
 /**
  * Keeps a message that passes from one stream to another in at least one of their standbys. A cut in which the sender is
- * done with it waits until the receiver's standby has taken a later cut, however long that takes. Owned by the loop.
+ * done with it waits until the receiver's standby has taken a later cut, however long that takes. That cut waits in the same
+ * way, so the rule holds along a chain. {@link HandOverSearch} resolves cycles. Owned by the loop.
  */
 final class HandOvers {
-    static final String OLDER = "its copy is older";
+    private static final String OLDER = "its copy is older";
 
     /** A search stages so much beyond twice the origin's size. After that it stages only while the origin is quiet. */
     private static final long MAX_STAGED_BYTES = 4 << 20;
@@ -36,10 +38,7 @@ final class HandOvers {
     private final StreamMachine machine;
     private final StreamLookup streams;
     private final GrowingTimeout timeout = new GrowingTimeout();
-    private final RedriveWait redrives;
-
-    /** The last answer of each receiver's standby that is in a {@link RedriveWait}. */
-    private final Map<String, WaitingCut> keeping = new HashMap<>();
+    private final Runnable hurry;
 
     /** That of the last offer to a search, and since when it is the same by the steady clock. */
     private long originProgress;
@@ -49,39 +48,43 @@ final class HandOvers {
     /** Runs after a failed wait; else null. */
     private HandOverSearch search;
 
-    /** The cut that the last search has freed from a cycle, or null. */
-    private WaitingCut freed;
+    /** The result of a search, until the next cut has used it; else null. */
+    private Map<String, WaitingCut> found;
 
     private WaitingCut staged;
 
-    HandOvers(StreamLeader stream) {
+    /** @param hurry begins the next round at once */
+    HandOvers(StreamLeader stream, Runnable hurry) {
         this.stream = stream;
         this.machine = stream.machine();
         this.streams = new StreamLookup(stream.group(), stream.account());
-        this.redrives = new RedriveWait(stream);
+        this.hurry = hurry;
     }
 
     /** Why no cut could be committed now, or null. Fetching one would only pile up staged messages. */
     String obstacle(Urgency urgency) {
-        if (search != null && !urgency.onlyStages()) {
-            return search.cause();
-        }
-        return urgency.servesSender() ? null : redrives.cause();
+        return search == null || urgency.onlyStages() ? null : search.cause();
     }
 
-    /** Whether to fetch a cut. A cycle that never pauses would fill the account with staged messages. */
-    boolean mayFetch(CutAnswer.Offer offer) {
+    /** Why not to fetch this cut, or null. A search that does not end would fill the account with staged messages. */
+    String obstacle(CutAnswer.Offer offer) {
         if (search == null) {
-            return true;
+            return null;
         }
         long now = stream.group().loop().steady();
         quietSince = offer.progress() == originProgress ? quietSince : now;
         originProgress = offer.progress();
         long committed = machine.features().standby().cut().last();
         long last = machine.store().state().lastSequence();
-        return last <= committed
-                || now - quietSince >= QUIET_NANOS
-                || machine.store().bytesBetween(committed + 1, last) <= 2 * offer.bytes() + MAX_STAGED_BYTES;
+        if (last <= committed || machine.store().bytesBetween(committed + 1, last) <= 2 * offer.bytes() + MAX_STAGED_BYTES) {
+            return null;
+        }
+        if (offer.redriven() && search.isBlocked()) {
+            return search.cause();
+        }
+        return now - quietSince >= QUIET_NANOS
+                ? null
+                : "streams pass messages to each other without a pause; pause their consumers for some seconds";
     }
 
     /** The cut that the round which is ending has only staged, or null. */
@@ -95,7 +98,18 @@ final class HandOvers {
 
     void stop() {
         endSearch();
-        redrives.stop();
+        found = null;
+    }
+
+    private void beginSearch(WaitingCut cut, String cause) {
+        search = new HandOverSearch(stream, cause, kept -> {
+            found = kept;
+            endSearch();
+            if (!kept.isEmpty()) {
+                hurry.run();
+            }
+        });
+        search.start(cut);
     }
 
     private void endSearch() {
@@ -113,19 +127,21 @@ final class HandOvers {
             List<ConsumerState> changed,
             List<ConsumerState> deleted,
             Runnable commit) {
-        Runnable next = () -> awaitRedriven(
-                round, urgency, noted.stream().filter(Receiver::redriven).toList(), commit);
         List<ConsumerState> senders = Stream.concat(changed.stream().filter(this::hasHandedOver), deleted.stream())
                 .toList();
         WaitingCut cut = new WaitingCut(
                 mark(senders) + (noted.isEmpty() ? 0 : noted.getLast().number()),
-                receivers(round.origin(), senders, noted));
-        if (cut.receivers().isEmpty() || cut.equals(freed)) {
+                receivers(round.origin(), senders, noted),
+                changed.stream().anyMatch(this::hasNewRedriven));
+        boolean searched = found != null;
+        Map<String, WaitingCut> kept = searched ? found : Map.of();
+        found = null;
+        if (cut.receivers().isEmpty() || cut.equals(kept.get(stream.name()))) {
             endSearch();
             timeout.reset();
-            next.run();
-        } else if (!urgency.onlyStages()) {
-            ask(round, cut, 0, next);
+            commit.run();
+        } else if (searched || !urgency.onlyStages()) {
+            ask(round, cut, kept, 0, commit);
         } else if (urgency == Urgency.STAGE) {
             endStaged(round, cut);
         } else if (stream.group().supports(ClusterFeature.CUTS_V2)) {
@@ -135,30 +151,26 @@ final class HandOvers {
         }
     }
 
-    /** While the cut waits, a promotion keeps its messages, so that the standbys which sent them can go first. */
-    private void awaitRedriven(Round round, Urgency urgency, List<Receiver> redriven, Runnable commit) {
-        if (redriven.isEmpty()
-                || !stream.group().supports(ClusterFeature.CUTS_V2)
-                || redrives.isOver(
-                        redriven.getLast().number(),
-                        standbysOf(named(redriven.stream().map(Receiver::stream))))) {
-            commit.run();
-            return;
+    private void endStaged(Round round, WaitingCut cut) {
+        String cause = search == null ? WaitingCut.cause(cut.receivers().getFirst(), OLDER) : search.cause();
+        if (cut.redriven() && search == null && found == null) {
+            // The others wait for this standby's commit, and their requests may leave it no round of its own.
+            beginSearch(cut, cause);
         }
-        String cause = redrives.cause();
-        if (urgency.servesSender()) {
-            stream.write(CutRecord.keep(stream.id()), 0, round.required(() -> {
-                staged = new WaitingCut(redriven.getLast().number(), List.of());
-                round.fail(cause);
-            }));
-        } else {
-            round.fail(cause);
-        }
+        staged = cut;
+        round.fail(cause);
     }
 
-    private void endStaged(Round round, WaitingCut cut) {
-        staged = cut;
-        round.fail(WaitingCut.cause(cut.receivers().getFirst(), OLDER));
+    private boolean hasNewRedriven(ConsumerState consumer) {
+        ConsumerState copy = machine.consumer(consumer.name());
+        DeadLetterState copied = copy == null ? null : copy.deadLetters();
+        return hasRedriven(consumer)
+                && (copied == null
+                        || consumer.deadLetters().redriven().stream().anyMatch(job -> copied.redriven(job.key()) == null));
+    }
+
+    static boolean hasRedriven(ConsumerState consumer) {
+        return consumer.deadLetters() != null && !consumer.deadLetters().redriven().isEmpty();
     }
 
     private boolean hasHandedOver(ConsumerState consumer) {
@@ -188,6 +200,10 @@ final class HandOvers {
     }
 
     private List<String> receivers(String origin, List<ConsumerState> senders, List<Receiver> noted) {
+        if (noted.size() >= Receivers.MAX_RECEIVERS) {
+            // The origin may have forgotten some.
+            return standbysOf(streams.all());
+        }
         // The copy has the subject from before a change.
         Stream<StreamConfig> receivers = senders.stream()
                 .flatMap(consumer -> Stream.of(consumer, machine.consumer(consumer.name())))
@@ -200,8 +216,10 @@ final class HandOvers {
         if (senders.stream().anyMatch(HandOvers::feedsSource)) {
             receivers = Stream.concat(receivers, streams.all().filter(other -> takesFrom(other, origin)));
         }
+        // Redrives close cycles, which an older cluster cannot resolve.
+        boolean redrives = stream.group().supports(ClusterFeature.CUTS_V2);
         Stream<String> names = Stream.concat(
-                noted.stream().filter(receiver -> !receiver.redriven()).map(Receiver::stream),
+                noted.stream().filter(receiver -> redrives || !receiver.redriven()).map(Receiver::stream),
                 senders.stream()
                         .map(consumer -> ConsumerRules.sourcedBy(consumer.config()))
                         .filter(Objects::nonNull));
@@ -235,40 +253,25 @@ final class HandOvers {
         return all.stream().anyMatch(streams::existsHere) ? all.stream().filter(streams::existsHere) : all.stream();
     }
 
-    /** A standby that only keeps staged messages lacks those redriven since this cut. Two equal answers rule that out. */
-    private boolean hasMessages(String standby, byte[] answer) {
-        if (answer.length == 0) {
-            keeping.remove(standby);
-            return true;
-        }
-        WaitingCut kept = WaitingCut.read(new ByteReader(answer));
-        return kept.equals(keeping.put(standby, kept));
-    }
-
-    private void ask(Round round, WaitingCut cut, int index, Runnable next) {
+    /** A receiver must commit a later cut. One of a cycle may instead keep it, if it has handed nothing over since the search. */
+    private void ask(Round round, WaitingCut cut, Map<String, WaitingCut> kept, int index, Runnable commit) {
         if (index == cut.receivers().size()) {
             timeout.reset();
-            next.run();
+            commit.run();
             return;
         }
         String standby = cut.receivers().get(index);
-        round.call(standby, FailoverService.copyNow(), timeout.nanos(), reply -> {
-            if (reply.isOk()) {
-                if (hasMessages(standby, reply.body())) {
-                    ask(round, cut, index + 1, next);
-                } else {
-                    round.fail(WaitingCut.cause(standby, OLDER));
-                }
+        LetterRequest request = kept.containsKey(standby) ? FailoverService.stage(true) : FailoverService.copyNow();
+        round.call(standby, request, timeout.nanos(), reply -> {
+            WaitingCut other = WaitingCut.of(reply);
+            if (reply.isOk() && (other == null || other.equals(kept.get(standby)))) {
+                ask(round, cut, kept, index + 1, commit);
                 return;
             }
             // The cut is given up: if that standby is promoted in an outage, the cut must not be committed after all.
-            String cause = WaitingCut.cause(standby, reply.error());
+            String cause = WaitingCut.cause(standby, reply.isOk() ? OLDER : reply.error());
             timeout.failed(reply);
-            search = new HandOverSearch(stream, cause, found -> {
-                freed = found;
-                endSearch();
-            });
-            search.start(cut);
+            beginSearch(cut, cause);
             round.fail(cause);
         });
     }

@@ -12,10 +12,6 @@ enum Urgency {
     /** The same, and a promotion keeps the staged messages. */
     KEEP;
 
-    boolean servesSender() {
-        return this == HAND_OVER || onlyStages();
-    }
-
     boolean onlyStages() {
         return this == STAGE || this == KEEP;
     }

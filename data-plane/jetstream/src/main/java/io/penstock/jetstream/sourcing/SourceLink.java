@@ -1,5 +1,6 @@
 package io.penstock.jetstream.sourcing;
 
+import io.penstock.protocol.Subjects;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.Lifecycle;
@@ -238,6 +239,9 @@ final class SourceLink {
         flowReply = request.reply();
         String lines = "Nats-Last-Consumer: " + request.consumerSequence() + "\r\nNats-Last-Stream: "
                 + request.streamSequence() + "\r\n";
+        if (source.config().consumer() != null) {
+            lines += Source.RECEIVER_HEADER + ": " + stream.name() + "\r\n";
+        }
         stream.account().request(request.reply(), null, Headers.of(lines), Headers.NONE);
         if (flowAnswers >= MAX_FLOW_ANSWERS) {
             originStall =

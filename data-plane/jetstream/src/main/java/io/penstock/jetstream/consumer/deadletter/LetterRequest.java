@@ -89,10 +89,6 @@ public sealed interface LetterRequest {
     record ForFailover(byte[] body) implements LetterRequest {
         public static final int COPY_NOW = 'N';
 
-        /** Begins the refusal of a standby that waits for another. */
-        public static final String WAITS =
-                "it waits until dead letters, redriven or sourced jobs have reached the mirror ";
-
         /** Asks a standby to copy what its origin has now. The reply follows when it has. */
         public static LetterRequest copyNow() {
             return new ForFailover(new ByteWriter(9).u8(COPY_NOW).int64(0).toBytes());

@@ -187,8 +187,8 @@ final class RedriveRun {
                 deleteAfter(receiver, standbys.subList(1, standbys.size()));
                 return;
             }
-            if (reply.error().startsWith(LetterRequest.ForFailover.WAITS)) {
-                // Standbys that wait for each other need a pause to catch up.
+            if (reply.status() == LetterReply.Status.REFUSED) {
+                // The standby is behind. If it waits for others that wait for it, they need a pause to catch up.
                 nextBatchAt = context.loop().steady() + LetterCalls.TIMEOUT_NANOS;
             }
             delete(receiver.name());

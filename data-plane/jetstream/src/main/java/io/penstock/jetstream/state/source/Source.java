@@ -24,6 +24,9 @@ public final class Source {
 
     public static final String HEADER = "Nats-Stream-Source";
 
+    /** In an answer to flow control, names the stream that has stored the jobs. A consumer that the user made does not. */
+    public static final String RECEIVER_HEADER = "Penstock-Receiver";
+
     private final StreamSource config;
     private final String key;
     private final List<SubjectTransform> transforms = new ArrayList<>(0);
