@@ -67,6 +67,44 @@ class FailoverLossTest extends TestingFailover {
         publish(west, 1, 2);
         east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'metadata':{'penstock.skipped_sequences':'3-9'}"));
         assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(3);
+        assertThat(note("M", "final_sequence")).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7, 130})
+    void mirrorsThatArePromotedApartBeginFarFromEachOther(int secondsLater) {
+        mirrored("S", "");
+        north.stream("N", mirrorOf("S"));
+        settle();
+        regions.cut(eastRegion);
+        publish(west, 1, 3);
+        failOver();
+        regions.run(secondsLater * SECOND);
+        north.ok("STREAM.PROMOTE.N", "");
+        long distance = east.json("s.a", "x").get("seq").asLong()
+                - north.json("s.a", "x").get("seq").asLong();
+        assertThat(Math.abs(distance)).isGreaterThanOrEqualTo(100_000_000);
+    }
+
+    @Test
+    void anOriginThatPassesTheGapKeepsItsJobAndItsAckFinishesNoOther() {
+        mirrored("S", QUEUE);
+        west.consumer("S", "c", "");
+        settle();
+        failOver();
+        long sequence = east.json("s.a", "east").get("seq").asLong();
+        // Stands for millions of finished jobs.
+        machine(westRegion, "S").store().skip(sequence - 1, regions.loop.now());
+        assertThat(west.json("s.a", "west").get("seq").asLong()).isEqualTo(sequence);
+        Message job = pull(west, "S.c", 1).getFirst();
+        assertThat(pull(east, "S.c", 1)).hasSize(1);
+        regions.heal();
+        List.of(west, east).forEach(client -> client.send(job.reply(), "+ACK"));
+        regions.run(40 * SECOND);
+        assertThat(work(west, "S.c", 9)).containsExactly("east");
+        west.stream("SIDE", "'mirror':{'name':'S','opt_start_seq':1,'external':{'api':'$JS.region-west.API'}}");
+        settle();
+        assertThat(payloads(westRegion, "SIDE")).containsExactly("west");
     }
 
     @ParameterizedTest

@@ -112,7 +112,7 @@ class FailoverSimulationTest {
         private void promote() {
             StreamAssignment mirror = nodes.assignments.streams.get("MIRROR");
             long last = nodes.stream("MIRROR").machine().store().state().lastSequence();
-            StreamConfig queue = SkippedSequences.after(last, last).setIn(mirror.config()).toBuilder()
+            StreamConfig queue = SkippedSequences.after(last, last).setIn(mirror.config(), List.of(), null).toBuilder()
                     .mirror(null)
                     .subjects(List.of("next"))
                     .retention(RetentionPolicy.WORKQUEUE)

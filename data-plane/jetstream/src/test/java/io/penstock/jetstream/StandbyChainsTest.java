@@ -30,7 +30,8 @@ class StandbyChainsTest {
 
     @Test
     void theStandbysCatchUpOnceTheRedrivenJobsAreAnswered() {
-        Seeds.play("standby chains that catch up", 6, seed -> Run.generated(-seed).catchUp());
+        Seeds.play(
+                "standby chains that catch up", 6, seed -> Run.generated(-seed).catchUp());
     }
 
     @Test
@@ -70,7 +71,9 @@ class StandbyChainsTest {
         static Run generated(int seed) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
             int size = 3 + random.nextInt(2);
-            Run run = new Run(IntStream.range(0, size).map(n -> (n + 1 + random.nextInt(size - 1)) % size).toArray());
+            Run run = new Run(IntStream.range(0, size)
+                    .map(n -> (n + 1 + random.nextInt(size - 1)) % size)
+                    .toArray());
             run.random.setSeed(random.nextLong());
             for (int outages = 1 + random.nextInt(2); outages > 0; outages--) {
                 run.outage();
@@ -165,7 +168,9 @@ class StandbyChainsTest {
 
         private void watch() {
             if (watching) {
-                List<String> held = queues.stream().flatMap(n -> held(eastRegion, "M" + n).stream()).toList();
+                List<String> held = queues.stream()
+                        .flatMap(n -> held(eastRegion, "M" + n).stream())
+                        .toList();
                 jobs.stream().filter(job -> !held.contains(job)).forEach(unprotected::add);
                 regions.loop.schedule(SECOND / 50, this::watch);
             }

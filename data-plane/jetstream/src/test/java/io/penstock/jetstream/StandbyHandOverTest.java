@@ -5,6 +5,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.state.CutRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -389,7 +390,7 @@ class StandbyHandOverTest extends TestingFailover {
     }
 
     private boolean hasGivenUpItsJob(String standby) {
-        return !payloads(eastRegion, standby).contains(standby);
+        return machine(eastRegion, standby).store().state().firstSequence() > 1;
     }
 
     @ParameterizedTest
@@ -426,12 +427,36 @@ class StandbyHandOverTest extends TestingFailover {
                 }));
         failOverAfterTheFirstCommit(standbys);
         assertThat(standbys).map(east::messages).containsExactlyInAnyOrder(3L, 4L);
+        assertThat(standbys).map(name -> note(name, "kept_messages")).containsExactlyInAnyOrder("", "3");
+        assertThat(standbys).map(name -> note(name, "raised_limits")).containsExactlyInAnyOrder("", "max_msgs");
         assertThat(both)
                 .allMatch(prefix ->
                         east.json(prefix + "id", "x", "Nats-Msg-Id", "a").has("duplicate"));
         assertThat(standbys)
                 .allMatch(
                         name -> machine(eastRegion, name).features().schedules().size() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 500_000})
+    void aPromotionReadsOnlyTheNewestKeptMessages(int bytes) {
+        int count = bytes == 1 ? CutRecord.MAX_ADOPTED_MESSAGES : 17;
+        List<String> standbys = ring(2, ",'allow_msg_ttl':true", () -> {
+            for (int i = 0; i < 2 * (count + 1); i++) {
+                byte[] headers = TestingNode.headers("Nats-Msg-Id", "id" + i / 2, "Nats-TTL", "60s");
+                west.client.publish("more." + i % 2 + ".a", null, headers, new byte[bytes]);
+                regions.run(SECOND / 10_000);
+            }
+        });
+        failOverAfterTheFirstCommit(standbys);
+        int waited = hasGivenUpItsJob("M0") ? 1 : 0;
+        assertThat(east.messages("M" + waited)).isEqualTo(count + 3);
+        assertThat(List.of("id0", "id1"))
+                .map(id -> east.json("more." + waited + ".a", "x", "Nats-Msg-Id", id)
+                        .has("duplicate"))
+                .containsExactly(false, true);
+        regions.run(70 * SECOND);
+        assertThat(payloads(eastRegion, "M" + waited)).containsExactlyInAnyOrder("M0", "M1", "x");
     }
 
     @Test

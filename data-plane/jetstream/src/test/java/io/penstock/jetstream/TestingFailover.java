@@ -34,12 +34,15 @@ abstract class TestingFailover {
 
     /** Makes the consumer through which {@link #sourceThroughConsumer} reads. */
     void sourceConsumer(String stream, String filter) {
-        String consumer = "'durable_name':'out','ack_policy':'flow_control','deliver_subject':'from.%s','filter_subject':'%s'".formatted(stream, filter);
+        String consumer =
+                "'durable_name':'out','ack_policy':'flow_control','deliver_subject':'from.%s','filter_subject':'%s'"
+                        .formatted(stream, filter);
         west.ok("CONSUMER.CREATE." + stream + ".out", "{'stream_name':'" + stream + "','config':{" + consumer + "}}");
     }
 
     static String sourceThroughConsumer(String stream) {
-        return ",'sources':[{'name':'%s','consumer':{'name':'out','deliver_subject':'from.%s'}}]".formatted(stream, stream);
+        return ",'sources':[{'name':'%s','consumer':{'name':'out','deliver_subject':'from.%s'}}]"
+                .formatted(stream, stream);
     }
 
     void settle() {
@@ -79,6 +82,10 @@ abstract class TestingFailover {
 
     static void ack(Client client, Message message) {
         assertThat(client.request(message.reply(), "+ACK").status()).isEmpty();
+    }
+
+    String note(String stream, String key) {
+        return east.info(stream).at("/config/metadata/penstock." + key).asText();
     }
 
     List<String> consumers(String stream) {

@@ -21,12 +21,24 @@ public final class FailoverMetadata {
     private static final String SKIPPED = "penstock.skipped_sequences";
     private static final String SKIPPED_EARLIER = "penstock.skipped_earlier";
     private static final String STATE_AT = "penstock.promoted_state_at";
+    private static final String FINAL_SEQUENCE = "penstock.final_sequence";
+    private static final String KEPT_MESSAGES = "penstock.kept_messages";
+    private static final String RAISED_LIMITS = "penstock.raised_limits";
     private static final String SUCCESSOR = "penstock.successor";
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
 
     /** The keys that the API hides, and that a copy of the stream must not inherit. */
     public static final List<String> INTERNAL = List.of(
-            MetadataFlag.PROMOTION_KEY, FORMER_NAMES, SKIPPED, SKIPPED_EARLIER, STATE_AT, SUCCESSOR, BUCKET_STREAM);
+            MetadataFlag.PROMOTION_KEY,
+            FORMER_NAMES,
+            SKIPPED,
+            SKIPPED_EARLIER,
+            STATE_AT,
+            FINAL_SEQUENCE,
+            KEPT_MESSAGES,
+            RAISED_LIMITS,
+            SUCCESSOR,
+            BUCKET_STREAM);
 
     private FailoverMetadata() {}
 
@@ -52,6 +64,24 @@ public final class FailoverMetadata {
         return BrokerTimes.of(config.path("metadata").path(STATE_AT));
     }
 
+    /** The sequence behind which a promoted stream stores its own messages; empty if that is not known. */
+    public static Optional<Long> continuedAfter(JsonNode config) {
+        return skipped(config)
+                .map(Skipped::last)
+                .or(() -> Optional.ofNullable(config.path("metadata").get(FINAL_SEQUENCE))
+                        .map(JsonNode::asLong));
+    }
+
+    /** How many later messages a promotion kept beside the copied state. */
+    public static long keptMessages(JsonNode config) {
+        return config.path("metadata").path(KEPT_MESSAGES).asLong();
+    }
+
+    /** The limits that it raised for them. */
+    public static List<String> raisedLimits(JsonNode config) {
+        return words(config, RAISED_LIMITS);
+    }
+
     /** Whether an origin has recorded that it hands over to this stream, and so has taken nothing since. */
     public static boolean handedOverTo(JsonNode origin, String stream) {
         return origin.path("metadata").path(SUCCESSOR).asText().endsWith("/" + stream);
@@ -72,8 +102,12 @@ public final class FailoverMetadata {
 
     /** The names that the stream has taken over, oldest first. */
     public static List<String> formerNames(JsonNode config) {
-        String names = config.path("metadata").path(FORMER_NAMES).asText();
-        return names.isBlank() ? List.of() : List.of(names.split(" "));
+        return words(config, FORMER_NAMES);
+    }
+
+    private static List<String> words(JsonNode config, String key) {
+        String value = config.path("metadata").path(key).asText();
+        return value.isBlank() ? List.of() : List.of(value.split(" "));
     }
 
     /** The name from before the first failover. Acknowledgements and a bucket's subjects keep it. */

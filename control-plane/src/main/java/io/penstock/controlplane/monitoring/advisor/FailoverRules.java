@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds what would go wrong if a failover mirror were promoted now. Pure. */
+/** Finds what would go wrong if a failover mirror were promoted now, or went wrong in a failover. Pure. */
 record FailoverRules(Facts facts, Thresholds thresholds, Trends trends, Verdicts verdicts) {
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
@@ -21,6 +22,28 @@ record FailoverRules(Facts facts, Thresholds thresholds, Trends trends, Verdicts
                     .filter(ConsumerSample::isStandby)
                     .forEach(copy -> deadLetters(stream.info(), copy));
         }
+    }
+
+    /** A stream that goes on during a partition can pass any gap in sequences. */
+    void checkSuperseded(StreamInfo old) {
+        String successor = old.json().at("/superseded_by/stream").asText();
+        streams()
+                .filter(live -> live.name().equals(successor))
+                .findFirst()
+                .flatMap(live -> FailoverMetadata.continuedAfter(live.config()))
+                .filter(sequence -> old.lastSeq() > sequence)
+                .ifPresent(
+                        sequence -> warn(
+                                FindingKind.STREAM_CONFLICT,
+                                Target.ofStream(old.name()),
+                                "The superseded stream went past its successor's first sequence",
+                                old.name() + " reached sequence " + old.lastSeq() + ", and " + successor + " began at "
+                                        + (sequence + 1)
+                                        + ". Readers that continue from their position in " + old.name()
+                                        + " can miss messages of "
+                                        + successor + ". Both streams keep their messages.",
+                                "Restart the watchers and ordered consumers that read " + old.name()
+                                        + ", and create its mirrors and sources again. Then fail back, or save its messages and delete it."));
     }
 
     private void behind(StreamInfo mirror) {

@@ -51,6 +51,7 @@ public record Review(List<Entry> entries, Memory memory) {
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
             if (stream.isSuperseded()) {
+                failover.checkSuperseded(stream.info());
                 continue;
             }
             if (stream.hasState()) {

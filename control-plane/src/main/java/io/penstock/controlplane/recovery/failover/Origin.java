@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
 import jakarta.annotation.Nullable;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -164,8 +165,25 @@ record Origin(
         boolean failover = mirror.failover().isObject() || !mirror.formerNames().isEmpty();
         String partial = " The copy may lack consumers or earlier messages, or end inside an atomic batch.";
         return age(mirror)
-                .map(age -> " The copied state is " + age + " old, so jobs finished since then run again.")
-                .orElse(failover ? partial : "");
+                        .map(age -> " The copied state is " + age + " old, so jobs finished since then run again.")
+                        .orElse(failover ? partial : "")
+                + keptInWords(mirror);
+    }
+
+    private static String keptInWords(StreamInfo mirror) {
+        long kept = mirror.failover().path("kept_messages").asLong(FailoverMetadata.keptMessages(mirror.config()));
+        if (kept == 0) {
+            return "";
+        }
+        String said = " The mirror was waiting for other mirrors and also keeps " + messages(kept)
+                + " from after that state, so a job can be in two streams.";
+        if (mirror.failover().isObject()) {
+            return said + " A promotion raises max_msgs or max_bytes if they need the room.";
+        }
+        List<String> raised = FailoverMetadata.raisedLimits(mirror.config());
+        return raised.isEmpty()
+                ? said
+                : said + " The promotion raised " + String.join(" and ", raised) + " to make room.";
     }
 
     private static Origin of(String name, String region, State state, long lag, StreamInfo mirror, String warning) {

@@ -87,6 +87,17 @@ class ProblemsTest {
     }
 
     @Test
+    void aSupersededStreamThatPassedItsSuccessorsFirstSequenceIsFound() {
+        for (String note : List.of("'penstock.skipped_sequences':'8-100'", "'penstock.final_sequence':'100'")) {
+            var live = stream("config:{name:'M',metadata:{" + note + "}}", "");
+            assertThat(check(account(0, live, stream("superseded_by:{stream:'M'},state:{last_seq:100}", ""))))
+                    .isEmpty();
+            assertThat(check(account(0, live, stream("superseded_by:{stream:'M'},state:{last_seq:101}", ""))))
+                    .containsExactly("warning stream_conflict S");
+        }
+    }
+
+    @Test
     void aConnectorsBacklogNamesTheConnectorAndNoWorker() {
         connectors = List.of(new ConnectorRows.Health("conn_1", "hook", ConnectorState.PAUSED, null, null));
         String hour = "config:{max_age:3600000000000}";

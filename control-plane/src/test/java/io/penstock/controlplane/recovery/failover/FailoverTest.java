@@ -273,4 +273,23 @@ class FailoverTest {
         assertThat(plain.warning()).doesNotContain("may lack");
         assertThat(plain.afterPromotion(promoted(1, UNPLANNED), null).warning()).contains("may lack");
     }
+
+    @Test
+    void keptMessagesAndRaisedLimitsAreNamed() throws JsonProcessingException {
+        Origin before = Origin.unreachable("O", new StreamInfo(json("{'failover':{'kept_messages':2}}")));
+        assertThat(before.warning()).contains("also keeps 2 messages", "A promotion raises");
+        String kept = ",'penstock.kept_messages':'3','penstock.raised_limits':'max_msgs max_bytes'";
+        assertThat(before.afterPromotion(promoted(1, UNPLANNED + DATED + kept), null)
+                        .warning())
+                .contains("also keeps 3 messages", "raised max_msgs and max_bytes");
+    }
+
+    @Test
+    void failingBackKeepsMessagesWhoseSequencesTheLiveStreamHasUsedToo() throws JsonProcessingException {
+        StreamInfo live = promoted(1, UNPLANNED + DATED);
+        FailbackPlan.Messages same = (_, query) -> message(query.get("seq").asLong(), "same");
+        assertThat(FailbackPlan.firstUncopied(at(9_000_009), live, same)).isEqualTo(8);
+        StreamInfo promotedApart = promoted(1, UNPLANNED + DATED);
+        assertThat(FailbackPlan.firstUncopied(promotedApart, live, same)).isEqualTo(1);
+    }
 }

@@ -77,7 +77,9 @@ public enum ClusterFeature {
     /** Nodes report their health to each other. */
     HEALTH_REPORTS(12),
     /** Origins record their deletions, and standbys record which staged messages a promotion keeps. */
-    CUTS_V2(13);
+    CUTS_V2(13),
+    /** A promotion reads only the newest of the staged messages that it keeps. */
+    BOUNDED_KEEP(14);
 
     private final int version;
 

@@ -1,10 +1,7 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
-import io.penstock.jetstream.config.StreamConfigRules;
-import io.penstock.jetstream.state.source.Source;
-import io.penstock.protocol.Subjects;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ack.AckBody;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.ack.AckSubject;
@@ -14,6 +11,7 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.Dispatcher;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
+import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
 import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.consumer.delivery.Pin;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
@@ -21,6 +19,8 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;

@@ -51,7 +51,8 @@ sealed interface CutAnswer {
             long emptyBytes,
             long stateBytes,
             long progress,
-            List<Receiver> receivers, boolean redriven)
+            List<Receiver> receivers,
+            boolean redriven)
             implements CutAnswer {
         @Override
         public byte[] encode() {
@@ -79,7 +80,8 @@ sealed interface CutAnswer {
                         in.varint(),
                         in.varint(),
                         in.hasMore() ? in.int64() : 0,
-                        in.hasMore() ? Receivers.read(in) : List.of(), in.hasMore() && in.bool());
+                        in.hasMore() ? Receivers.read(in) : List.of(),
+                        in.hasMore() && in.bool());
             default -> new Preparing();
         };
     }

@@ -14,7 +14,9 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.cut.CutConfig;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.GoTime;
@@ -258,19 +260,34 @@ public final class FailoverMirror implements MirrorFeed {
                 state.missingConsumers().size(),
                 !state.stopped().isEmpty(),
                 error,
-                hasCut ? withRoomForKept(CutConfig.promoted(machine.config(), state.config())) : null);
+                hasCut ? withKept(CutConfig.promoted(machine.config(), state.config())) : null);
     }
 
-    /** Raises a limit that the kept messages pass, or they would push out jobs of the last cut. */
-    private StreamConfig withRoomForKept(StreamConfig config) {
-        if (state.kept().orElse(0) <= state.cut().last() || config.discard() != DiscardPolicy.OLD) {
+    /** How many staged messages a promotion keeps beside the last cut. */
+    private long keptMessages() {
+        long kept = state.kept().orElse(0);
+        return state.config() == null || kept <= state.cut().last()
+                ? 0
+                : machine.store().pending(SubjectFilter.ALL, state.cut().last() + 1, kept, false);
+    }
+
+    /** Notes the kept messages. Raises a limit that they pass, or they would push out jobs of the last cut. */
+    private StreamConfig withKept(StreamConfig config) {
+        long kept = keptMessages();
+        if (kept == 0) {
             return config;
         }
+        StreamConfig noted = PromotionNote.KEPT_MESSAGES.set(config, Long.toString(kept));
+        if (config.discard() != DiscardPolicy.OLD) {
+            return noted;
+        }
         StreamState held = machine.store().state();
-        return config.toBuilder()
-                .maxMsgs(raised(config.maxMsgs(), held.messages()))
-                .maxBytes(raised(config.maxBytes(), held.bytes()))
-                .build();
+        long messages = raised(config.maxMsgs(), held.messages());
+        long bytes = raised(config.maxBytes(), held.bytes());
+        String names =
+                (messages == config.maxMsgs() ? "" : "max_msgs ") + (bytes == config.maxBytes() ? "" : "max_bytes");
+        return PromotionNote.RAISED_LIMITS.set(
+                noted.toBuilder().maxMsgs(messages).maxBytes(bytes).build(), names.strip());
     }
 
     private static long raised(long limit, long held) {
@@ -289,6 +306,10 @@ public final class FailoverMirror implements MirrorFeed {
             ConsumerCopier.describe(info, copies, state.missingConsumers());
         } else {
             older.describe(info);
+        }
+        long kept = keptMessages();
+        if (kept > 0) {
+            info.put("kept_messages", kept);
         }
         long copiedAt = Math.max(status.cutAt(), older.copiedAt());
         if (copiedAt > 0) {

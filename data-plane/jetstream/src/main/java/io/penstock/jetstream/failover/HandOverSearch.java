@@ -1,5 +1,7 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
@@ -19,9 +21,11 @@ import java.util.function.Consumer;
  */
 final class HandOverSearch {
     private static final long RETRY_NANOS = 1_000_000_000L;
-    private static final String REDRIVEN = "it waits too; if that lasts, let its origin's workers acknowledge their redriven jobs";
+    private static final String REDRIVEN =
+            "it waits too; if that lasts, let its origin's workers acknowledge their redriven jobs";
 
     private final StreamLeader stream;
+    private final List<String> siblings;
     private final LetterCalls calls;
     private final GrowingTimeout timeout = new GrowingTimeout();
     private final Consumer<Map<String, WaitingCut>> done;
@@ -37,6 +41,11 @@ final class HandOverSearch {
     HandOverSearch(StreamLeader stream, String cause, Consumer<Map<String, WaitingCut>> done) {
         this.stream = stream;
         this.calls = new LetterCalls(stream.account());
+        this.siblings = new StreamLookup(stream.group(), stream.account())
+                .standbys()
+                .filter(other -> stream.account().remote().formerNames().resolve(other.mirror().name()).equals(Round.originOf(stream)))
+                .map(StreamConfig::name)
+                .toList();
         this.cause = cause;
         this.done = done;
     }
@@ -57,8 +66,10 @@ final class HandOverSearch {
 
     private void note(String standby, WaitingCut cut) {
         if (!cut.equals(waiting.put(standby, cut))) {
-            due.addAll(cut.receivers());
-            cycle |= cut.receivers().contains(stream.name()) || cut.receivers().isEmpty();
+            // Only one standby of an origin is promoted, so this one must have what returns there, whatever the others have.
+            List<String> receivers = cut.receivers().stream().map(name -> siblings.contains(name) ? stream.name() : name).toList();
+            due.addAll(receivers);
+            cycle |= receivers.contains(stream.name()) || receivers.isEmpty();
         }
     }
 

@@ -1,14 +1,14 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.jetstream.state.cut.Receivers;
-import io.penstock.jetstream.state.consumer.DeadLetterState;
-import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.consensus.link.ClusterFeature;
+import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
+import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.Receivers.Receiver;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -76,7 +76,8 @@ final class HandOvers {
         originProgress = offer.progress();
         long committed = machine.features().standby().cut().last();
         long last = machine.store().state().lastSequence();
-        if (last <= committed || machine.store().bytesBetween(committed + 1, last) <= 2 * offer.bytes() + MAX_STAGED_BYTES) {
+        if (last <= committed
+                || machine.store().bytesBetween(committed + 1, last) <= 2 * offer.bytes() + MAX_STAGED_BYTES) {
             return null;
         }
         if (offer.redriven() && search.isBlocked()) {
@@ -145,7 +146,8 @@ final class HandOvers {
         } else if (urgency == Urgency.STAGE) {
             endStaged(round, cut);
         } else if (stream.group().supports(ClusterFeature.CUTS_V2)) {
-            stream.write(CutRecord.keep(stream.id()), 0, round.required(() -> endStaged(round, cut)));
+            byte[] keep = CutRecord.keep(stream.id(), stream.group().supports(ClusterFeature.BOUNDED_KEEP));
+            stream.write(keep, 0, round.required(() -> endStaged(round, cut)));
         } else {
             round.fail(FailoverService.notUpgraded().error().description());
         }
@@ -166,11 +168,13 @@ final class HandOvers {
         DeadLetterState copied = copy == null ? null : copy.deadLetters();
         return hasRedriven(consumer)
                 && (copied == null
-                        || consumer.deadLetters().redriven().stream().anyMatch(job -> copied.redriven(job.key()) == null));
+                        || consumer.deadLetters().redriven().stream()
+                                .anyMatch(job -> copied.redriven(job.key()) == null));
     }
 
     static boolean hasRedriven(ConsumerState consumer) {
-        return consumer.deadLetters() != null && !consumer.deadLetters().redriven().isEmpty();
+        return consumer.deadLetters() != null
+                && !consumer.deadLetters().redriven().isEmpty();
     }
 
     private boolean hasHandedOver(ConsumerState consumer) {
@@ -219,7 +223,9 @@ final class HandOvers {
         // Redrives close cycles, which an older cluster cannot resolve.
         boolean redrives = stream.group().supports(ClusterFeature.CUTS_V2);
         Stream<String> names = Stream.concat(
-                noted.stream().filter(receiver -> redrives || !receiver.redriven()).map(Receiver::stream),
+                noted.stream()
+                        .filter(receiver -> redrives || !receiver.redriven())
+                        .map(Receiver::stream),
                 senders.stream()
                         .map(consumer -> ConsumerRules.sourcedBy(consumer.config()))
                         .filter(Objects::nonNull));
@@ -234,6 +240,7 @@ final class HandOvers {
 
     private List<String> standbysOf(Stream<StreamConfig> receivers) {
         return receivers
+                .filter(receiver -> !receiver.name().equals(Round.originOf(stream)))
                 .flatMap(this::nearestStandbys)
                 .filter(name -> !name.equals(stream.name()))
                 .distinct()

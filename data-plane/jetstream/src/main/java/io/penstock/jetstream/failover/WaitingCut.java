@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *     only a commit keeps them
  */
 record WaitingCut(long mark, List<String> receivers, boolean redriven) {
-    private static final String WAITS = "it waits until dead letters, redriven or sourced jobs have reached the mirror ";
+    private static final String WAITS =
+            "it waits until dead letters, redriven or sourced jobs have reached the mirror ";
 
     /** Names the standby at the end of a chain of waits. */
     static String cause(String standby, String error) {

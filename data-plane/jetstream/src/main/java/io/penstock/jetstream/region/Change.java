@@ -5,7 +5,7 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
-import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
@@ -64,7 +64,7 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
                 kind,
                 account,
                 name,
-                SkippedSequences.copy(config, Promotion.of(config).setIn(bare)),
+                PromotionNote.copy(config, Promotion.of(config).setIn(bare)),
                 null);
     }
 

@@ -13,6 +13,7 @@ import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.failover.StandbyStatus;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ApiError;
@@ -28,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Takes a promotion from its claim to the update that promotes. Owned by the control loop.
@@ -262,7 +264,10 @@ final class Handover {
                 && info.at("/superseded_by/region").asText().equals(region);
         originEnd = lastSequence(info);
         if (mayBeDecided) {
-            cut(status -> promote(status.promoted(), SkippedSequences.NONE, null));
+            cut(status -> promote(
+                    PromotionNote.FINAL_SEQUENCE.set(status.promoted(), Long.toString(status.lastSequence())),
+                    SkippedSequences.NONE,
+                    null));
         } else {
             giveUp("the origin is handing over to " + chosen);
         }
@@ -319,7 +324,7 @@ final class Handover {
     /** Readers keep their positions under the origin's name, so a standby must not use a sequence again. */
     private void promoteAsItIs() {
         if (!StreamRole.of(mirror).isStandby()) {
-            pending.answerHere(PromoteRequest.amended(update.apply(null), SkippedSequences.NONE::setIn));
+            pending.answerHere(PromoteRequest.amended(update.apply(null), PromotionNote::removeAll));
             return;
         }
         status(
@@ -339,15 +344,32 @@ final class Handover {
                     if (MetadataFlag.LONG_GAP.isSet(mirror)) {
                         unheard = Long.MAX_VALUE;
                     }
+                    SkippedSequences gap = SkippedSequences.after(copied, Math.max(originEnd, heard), unheard);
+                    if (originEnd < 0) {
+                        gap = apartFromOtherStandbys(gap);
+                    }
                     boolean complete = !cuts && originEnd >= 0 && copied >= originEnd;
                     promote(
                             cuts ? status.promoted() : null,
-                            complete
-                                    ? SkippedSequences.NONE
-                                    : SkippedSequences.after(copied, Math.max(originEnd, heard), unheard),
+                            complete ? SkippedSequences.NONE : gap,
                             // Only a whole cut is a state that the origin had.
                             cuts && status.gap() == 0 && status.cutAt() > 0 ? GoTime.format(status.cutAt()) : null);
                 }));
+    }
+
+    /** Another region that has lost the origin may promote its standby too. */
+    private SkippedSequences apartFromOtherStandbys(SkippedSequences gap) {
+        RemoteStreams remote = pending.account().context().remote();
+        String name = remote.formerNames().resolve(mirror.mirror().name());
+        Stream<String> others = remote.byName().stream()
+                .flatMap(List::stream)
+                .filter(other -> StreamRole.of(other.config()).isStandby()
+                        && name.equals(remote.formerNames()
+                                .resolve(other.config().mirror().name())))
+                .map(RemoteStream::region);
+        List<String> regions =
+                Stream.concat(others, Stream.of(region)).distinct().sorted().toList();
+        return gap.toSlot(regions.indexOf(region), regions.size());
     }
 
     private void promote(StreamConfig ofCut, SkippedSequences skipped, String stateAt) {
@@ -356,7 +378,9 @@ final class Handover {
         fit(
                 ofCut,
                 fitted -> pending.answerHere(PromoteRequest.amended(
-                        update.apply(fitted), config -> skipped.setIn(config, earlier, stateAt))));
+                        update.apply(fitted),
+                        config -> skipped.setIn(
+                                PromotionNote.copy(ofCut == null ? mirror : ofCut, config), earlier, stateAt))));
     }
 
     /** Null when it is deleted. */

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.sourcing;
 
-import io.penstock.protocol.Subjects;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.Lifecycle;

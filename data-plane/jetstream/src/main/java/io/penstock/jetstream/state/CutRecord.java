@@ -46,6 +46,17 @@ public final class CutRecord {
     private static final int RECORD_DELETIONS = 10;
     private static final int RECEIVER = 11;
 
+    // This needs cluster version 14.
+    private static final int KEEP_BOUNDED = 12;
+
+    /** A promotion is one record, so it reads at most so many kept messages, and no further one beyond so many bytes. */
+    public static final int MAX_ADOPTED_MESSAGES = 4_096;
+
+    private static final long MAX_ADOPTED_BYTES = 8 << 20;
+
+    /** Names the dormant mark that these bounds apply. */
+    private static final String BOUNDED = "bounded";
+
     private CutRecord() {}
 
     /** From now on the standby applies no rule of its own, and copies only the stream of this identity. */
@@ -66,8 +77,8 @@ public final class CutRecord {
     }
 
     /** Makes a promotion keep the messages that are staged now, because another standby is about to rely on them. */
-    public static byte[] keep(long stream) {
-        return begin(stream, KEEP).toBytes();
+    public static byte[] keep(long stream, boolean bounded) {
+        return begin(stream, bounded ? KEEP_BOUNDED : KEEP).toBytes();
     }
 
     /** Makes an origin record its deletions from now on. */
@@ -156,6 +167,10 @@ public final class CutRecord {
             case STOP -> standby.stop(in.text());
             case MESSAGES, MESSAGES_V2 -> result = stage(stream, operation == MESSAGES_V2, in);
             case KEEP -> standby.keep(stream.store().state().lastSequence());
+            case KEEP_BOUNDED -> {
+                standby.keep(stream.store().state().lastSequence());
+                standby.putDormant(BOUNDED, new byte[] {1});
+            }
             case PART -> result = ApplyResult.Status.found(addPart(stream, in));
             case COMMIT, COMMIT_V2 ->
                 result = ApplyResult.Status.found(applyCommit(stream, operation == COMMIT_V2, in));
@@ -328,15 +343,18 @@ public final class CutRecord {
         return obeyed;
     }
 
-    /** Notes the ids, TTLs and schedules of staged messages that are kept. A record cannot wait for archived ones. */
+    /** Notes the ids, TTLs and schedules of staged messages that are kept. Of archived and older ones, only the TTLs are read later. */
     private static void adopt(StreamMachine stream, long from, long to) {
         StreamStore store = stream.store();
-        long archived = Math.min(to, stream.archive().lastSequence());
-        if (archived >= from && stream.config().allowMsgTtl()) {
-            ExpiryIndex expiry = stream.messages().expiry();
-            expiry.unread(expiry.firstUnread() > 0 ? expiry.firstUnread() : from, archived);
+        long unread = Math.max(from - 1, Math.min(to, stream.archive().lastSequence()));
+        if (stream.features().standby().dormant(BOUNDED) != null) {
+            unread = beforeNewest(store, unread, to);
         }
-        for (long s = store.nextSequence(SubjectFilter.ALL, Math.max(from, archived + 1));
+        if (unread >= from && stream.config().allowMsgTtl()) {
+            ExpiryIndex expiry = stream.messages().expiry();
+            expiry.unread(expiry.firstUnread() > 0 ? expiry.firstUnread() : from, unread);
+        }
+        for (long s = store.nextSequence(SubjectFilter.ALL, unread + 1);
                 s != 0;
                 s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
             StoredMessage message = store.load(s);
@@ -347,6 +365,21 @@ public final class CutRecord {
                 stream.features().schedules().follow(headers, s, time, replaced, 0);
             }
         }
+    }
+
+    /** The sequence behind which the messages are within the bounds of a promotion; at least {@code floor}. */
+    private static long beforeNewest(StreamStore store, long floor, long last) {
+        long before = last;
+        long bytes = 0;
+        for (int count = 0; before > floor && count < MAX_ADOPTED_MESSAGES && bytes < MAX_ADOPTED_BYTES; count++) {
+            long sequence = store.lastSequence(SubjectFilter.ALL, floor + 1, before);
+            if (sequence == 0) {
+                return floor;
+            }
+            bytes += store.storedSize(sequence);
+            before = sequence - 1;
+        }
+        return before;
     }
 
     private static void dropAbove(StreamMachine stream, long sequence) {

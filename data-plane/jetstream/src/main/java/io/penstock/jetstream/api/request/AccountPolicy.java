@@ -11,7 +11,7 @@ import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.source.Failover;
-import io.penstock.jetstream.state.source.SkippedSequences;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
@@ -64,8 +64,7 @@ public final class AccountPolicy {
                 && names.stream().allMatch(StreamConfigRules::isName)
                 && (account.context().isReplaced(given) || names.stream().noneMatch(name -> isUsed(account, name)));
         return keepsNames
-                ? SkippedSequences.copy(
-                        given, Promotion.of(given).withNames(names).setIn(config))
+                ? PromotionNote.copy(given, Promotion.of(given).withNames(names).setIn(config))
                 : config;
     }
 
@@ -128,8 +127,8 @@ public final class AccountPolicy {
         }
         if (!promotes) {
             return existing == null
-                    ? SkippedSequences.NONE.setIn(new Promotion(asked.name(), 0).setIn(asked))
-                    : SkippedSequences.copy(existing, Promotion.of(existing).setIn(asked));
+                    ? PromotionNote.removeAll(new Promotion(asked.name(), 0).setIn(asked))
+                    : PromotionNote.copy(existing, Promotion.of(existing).setIn(asked));
         }
         String name = existing.mirror().name();
         StreamConfig origin = account.context().remote().current(name);

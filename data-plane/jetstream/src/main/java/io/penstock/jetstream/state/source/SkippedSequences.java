@@ -2,9 +2,7 @@ package io.penstock.jetstream.state.source;
 
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,13 +15,8 @@ import java.util.stream.Stream;
 public record SkippedSequences(long first, long last) {
     public static final SkippedSequences NONE = new SkippedSequences(0, 0);
 
-    /** Only the server sets it. */
-    private static final String KEY = "penstock.skipped_sequences";
-
-    /** The ranges that earlier promotions of the same line skipped, with spaces between them. Only the server sets it. */
-    private static final String EARLIER_KEY = "penstock.skipped_earlier";
-    /** When the origin last had the state that the stream went on from. Only the server sets it. */
-    private static final String STATE_AT_KEY = "penstock.promoted_state_at";
+    /** Standbys that are promoted apart begin at least so far from each other. */
+    private static final long SLOT_SEQUENCES = 100_000_000;
 
     private static final int MAX_EARLIER_RANGES = 8;
     private static final long MIN_MEASURED_SECONDS = 60;
@@ -65,7 +58,7 @@ public record SkippedSequences(long first, long last) {
 
     /** What the stream's own promotion skipped. */
     public static SkippedSequences of(StreamConfig config) {
-        return parse(config.metadata().getOrDefault(KEY, ""));
+        return parse(PromotionNote.SKIPPED.of(config));
     }
 
     /** What all promotions of the stream's line skipped, in order. */
@@ -74,7 +67,7 @@ public record SkippedSequences(long first, long last) {
             return List.of();
         }
         Stream<String> earlier =
-                Stream.of(config.metadata().getOrDefault(EARLIER_KEY, "").split(" "));
+                Stream.of(PromotionNote.SKIPPED_EARLIER.of(config).split(" "));
         return Stream.concat(earlier.map(SkippedSequences::parse), Stream.of(of(config)))
                 .filter(range -> !range.isEmpty())
                 .toList();
@@ -87,13 +80,15 @@ public record SkippedSequences(long first, long last) {
                 : NONE;
     }
 
-    /** {@code to} with all that {@code from} says about skipped sequences. */
-    public static StreamConfig copy(StreamConfig from, StreamConfig to) {
-        Map<String, String> metadata = new HashMap<>(to.metadata());
-        for (String key : List.of(KEY, EARLIER_KEY, STATE_AT_KEY)) {
-            metadata.compute(key, (_, _) -> from.metadata().get(key));
-        }
-        return to.toBuilder().metadata(metadata).build();
+    /**
+     * Widens the gap to the start of one of a region's slots. The slots go to the regions in turn from sequence 0 on, so they
+     * do not depend on what a standby has copied or when it is promoted.
+     *
+     * @param rank of the region among the {@code regions} that have a standby of the origin, from 0
+     */
+    public SkippedSequences toSlot(int rank, int regions) {
+        long end = last + Math.floorMod(rank * SLOT_SEQUENCES - last, regions * SLOT_SEQUENCES);
+        return regions == 1 || last > MAX_JAVASCRIPT_INTEGER / 2 ? this : new SkippedSequences(first, end);
     }
 
     /** How many of them lie between two sequences, both included. */
@@ -103,10 +98,6 @@ public record SkippedSequences(long first, long last) {
 
     public boolean isEmpty() {
         return last == 0;
-    }
-
-    public StreamConfig setIn(StreamConfig config) {
-        return setIn(config, List.of(), null);
     }
 
     /**
@@ -119,10 +110,8 @@ public record SkippedSequences(long first, long last) {
                 .filter(range -> isEmpty() || range.last < first)
                 .map(range -> range.first + "-" + range.last)
                 .collect(Collectors.joining(" "));
-        Map<String, String> metadata = new HashMap<>(config.metadata());
-        metadata.compute(KEY, (_, _) -> isEmpty() ? null : first + "-" + last);
-        metadata.compute(EARLIER_KEY, (_, _) -> earlier.isEmpty() ? null : earlier);
-        metadata.compute(STATE_AT_KEY, (_, _) -> stateAt);
-        return config.toBuilder().metadata(metadata).build();
+        StreamConfig noted = PromotionNote.SKIPPED.set(config, isEmpty() ? "" : first + "-" + last);
+        noted = PromotionNote.SKIPPED_EARLIER.set(noted, earlier);
+        return PromotionNote.STATE_AT.set(noted, stateAt == null ? "" : stateAt);
     }
 }

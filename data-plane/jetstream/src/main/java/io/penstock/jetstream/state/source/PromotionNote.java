@@ -1,0 +1,55 @@
+package io.penstock.jetstream.state.source;
+
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The metadata in which a promoted standby says what it went on from. Only the server sets it. */
+public enum PromotionNote {
+    /** See {@link SkippedSequences}. */
+    SKIPPED("penstock.skipped_sequences"),
+    /** The ranges that earlier promotions of the same line skipped, with spaces between them. */
+    SKIPPED_EARLIER("penstock.skipped_earlier"),
+    /** When the origin last had the promoted state. */
+    STATE_AT("penstock.promoted_state_at"),
+    /** The last sequence of an origin that handed over its final state. */
+    FINAL_SEQUENCE("penstock.final_sequence"),
+    /** How many staged messages were kept beside the last cut. */
+    KEPT_MESSAGES("penstock.kept_messages"),
+    /** The limits that were raised for them, with spaces between them. */
+    RAISED_LIMITS("penstock.raised_limits");
+
+    private final String key;
+
+    PromotionNote(String key) {
+        this.key = key;
+    }
+
+    /** Empty when it is not set. */
+    String of(StreamConfig config) {
+        return config.metadata().getOrDefault(key, "");
+    }
+
+    /** @param value empty to remove it */
+    public StreamConfig set(StreamConfig config, String value) {
+        if (value.isEmpty() && !config.metadata().containsKey(key)) {
+            return config;
+        }
+        Map<String, String> metadata = new HashMap<>(config.metadata());
+        metadata.compute(key, (_, _) -> value.isEmpty() ? null : value);
+        return config.toBuilder().metadata(metadata).build();
+    }
+
+    /** {@code to} with the notes of {@code from}. */
+    public static StreamConfig copy(StreamConfig from, StreamConfig to) {
+        StreamConfig result = to;
+        for (PromotionNote note : values()) {
+            result = note.set(result, note.of(from));
+        }
+        return result;
+    }
+
+    public static StreamConfig removeAll(StreamConfig config) {
+        return copy(config.toBuilder().metadata(Map.of()).build(), config);
+    }
+}
