@@ -193,4 +193,38 @@ class FailoverLossTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("1", "2");
         assertThat(error).contains(regions.gateways.olderOrigins ? "jobs that its present origin" : "created again");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limits", "interest", "workqueue"})
+    void aWorkersConsumerWithoutADurableNameFailsOverAndStillExpires(String retention) {
+        mirrored("S", ",'retention':'" + retention + "'");
+        long threshold = (retention.equals("limits") ? 60 : 20) * SECOND;
+        west.ok(
+                "CONSUMER.CREATE.S.n",
+                "{'stream_name':'S','config':{'name':'n','ack_policy':'explicit','inactive_threshold':" + threshold
+                        + "}}");
+        for (int i = 1; i < 9; i++) {
+            publish(west, i, i);
+            regions.run(10 * SECOND);
+            work(west, "S.n", 1);
+        }
+        publish(west, 9, 9);
+        east.ok("STREAM.PROMOTE.M", "{'planned':true}");
+        publish(east, 10, 10);
+        settle();
+        assertThat(work(east, "S.n", 99)).containsExactly("9", "10");
+        regions.run(2 * threshold);
+        assertThat(consumers("M")).isEmpty();
+    }
+
+    @Test
+    void aSupersededOriginTakesNoSubjectThatItsSuccessorGivesUp() {
+        mirrored("S", "");
+        east.ok("STREAM.PROMOTE.M", "{'planned':true}");
+        east.ok("STREAM.UPDATE.M", config("M", "'subjects':['other']"));
+        settle();
+        west.send("s.a", "x");
+        settle();
+        assertThat(payloads(westRegion, "S")).isEmpty();
+    }
 }

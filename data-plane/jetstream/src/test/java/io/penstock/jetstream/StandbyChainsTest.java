@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 class StandbyChainsTest {
     @Test
     void aPromotionAtAnyMomentKeepsEveryJob() {
-        Seeds.play("standby chains", 12, seed -> Run.generated(seed).promote());
+        Seeds.play("standby chains", 20, seed -> Run.generated(seed).promote());
     }
 
     @Test
     void theStandbysCatchUpOnceTheRedrivenJobsAreAnswered() {
         Seeds.play(
-                "standby chains that catch up", 6, seed -> Run.generated(-seed).catchUp());
+                "standby chains that catch up", 10, seed -> Run.generated(-seed).catchUp());
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.TestingPicture;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.ProducerHeaders;
 import io.penstock.schema.Binding;
 import java.util.ArrayList;
@@ -43,6 +44,10 @@ class StandbyModelTest {
             "'retention':'interest','allow_msg_schedules':true",
             "'max_msgs_per_subject':2,'subject_delete_marker_ttl':2000000000",
             "'retention':'workqueue','discard':'new','max_msgs_per_subject':3,'discard_new_per_subject':true");
+
+    /** A standby that waits in a cycle also keeps later messages. */
+    private static final List<String> CHANGED_BY_KEPT =
+            List.of("configuration", "messages", "last id", "ids", "ends of life", "SCHEDULES");
 
     @Test
     void aPromotionYieldsTheOriginsStateAtTheLastCut() {
@@ -126,19 +131,33 @@ class StandbyModelTest {
             }
             calm();
             DeadLetterState letters = nodes.stream("M").machine().consumer("c0").deadLetters();
-            assertThat(letters == null ? 0 : letters.stored())
+            assertThat(lastLetterUpTo(letters == null ? 0 : letters.stored()))
                     .as("dead letters that have left the standby")
-                    .isLessThanOrEqualTo(status("DEAD_M").lastSequence());
+                    .isLessThanOrEqualTo(kept("DEAD_M"));
             StandbyStatus status = status("M");
             Map<String, String> expected = cuts.get(
                     nodes.stream("M").machine().features().standby().cut().id());
             assertThat(expected).as("the last cut is one that the origin took").isNotNull();
             assertThat(status.gap() + status.missingConsumers()).isZero();
+            boolean keeps = kept("M") > status.lastSequence();
             Map<String, String> promoted = picture(promote(status));
-            expected.forEach(
-                    (part, value) -> assertThat(promoted.get(part)).as(part).isEqualTo(value));
+            assertThat(promoted.get("messages")).startsWith(expected.get("messages"));
+            expected.forEach((part, value) -> {
+                if (!(keeps && CHANGED_BY_KEPT.contains(part))) {
+                    assertThat(promoted.get(part)).as(part).isEqualTo(value);
+                }
+            });
             faults.assertNoDivergence();
             return expected;
+        }
+
+        private long kept(String standby) {
+            return nodes.stream(standby).machine().features().standby().kept().orElse(0);
+        }
+
+        /** A standby that waits in a cycle never gets the dead letters that were redriven meanwhile. */
+        private long lastLetterUpTo(long stored) {
+            return nodes.stream("DEAD").machine().store().lastSequence(SubjectFilter.ALL, stored);
         }
 
         private void create() {

@@ -265,8 +265,8 @@ class FailbackTask implements DueHandler {
         }
         for (String subject : old.subjects()) {
             if (live.subjects().stream().noneMatch(taken -> SubjectPatterns.isWithin(subject, taken))) {
-                throw conflict(old.name() + " still takes " + subject
-                        + ". Save those messages, and remove that subject from it.");
+                throw conflict(old.name() + " has the subject " + subject + ", which " + live.name()
+                        + " lacks. Remove it from " + old.name() + " first.");
             }
         }
     }

@@ -222,7 +222,7 @@ public final class RemoteStreams {
         if (decided != null && !formerNames.isTaken(local)) {
             successor = new RemoteStream(decided.region(), decided.expected(local));
         }
-        List<String> kept = successor == null ? local.subjects() : notTaken(local, successor.config());
+        List<String> kept = successor == null ? local.subjects() : notTaken(local, successor);
         Set<Standing.Conflict> conflicts = new LinkedHashSet<>();
         regions.forEach((region, streams) -> {
             if (streams.get(local.name()) != null) {
@@ -250,9 +250,12 @@ public final class RemoteStreams {
                 .orElse(Standing.Doubt.NONE);
     }
 
-    /** A subject that the successor takes only in part stays, and is a conflict. */
-    private static List<String> notTaken(StreamConfig local, StreamConfig successor) {
-        Set<String> same = new HashSet<>(successor.subjects());
+    /** A subject that the successor takes only in part stays, and is a conflict. A stream that has lost its name keeps none. */
+    private static List<String> notTaken(StreamConfig local, RemoteStream successor) {
+        if (Standing.takesName(successor, local)) {
+            return List.of();
+        }
+        Set<String> same = new HashSet<>(successor.config().subjects());
         return local.subjects().stream()
                 .filter(own -> !same.contains(own) && same.stream().noneMatch(taken -> Subjects.isSubset(own, taken)))
                 .toList();

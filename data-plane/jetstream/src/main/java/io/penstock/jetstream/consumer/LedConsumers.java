@@ -141,7 +141,7 @@ public final class LedConsumers implements StreamEvents {
     public List<ConsumerState> untrackedDurables() {
         List<ConsumerState> copies = new ArrayList<>(0);
         active.forEach(leader -> {
-            if (!machine.tracks(leader.live()) && !leader.config().durableName().isEmpty()) {
+            if (!machine.tracks(leader.live()) && ConsumerRules.failsOver(leader.config(), machine.config())) {
                 copies.add(leader.live().copy());
                 copies.getLast()
                         .pending()

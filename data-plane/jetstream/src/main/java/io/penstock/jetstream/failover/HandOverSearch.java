@@ -1,14 +1,14 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.List;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  *
  * <p>If the waits lead back to the start, no order of commits is safe. The search goes on until each standby has staged a
  * cut that follows all hand-overs in the cuts of the others, and until only the first has {@link WaitingCut#redriven} jobs.
- * It then has them keep their staged messages, after which the first may commit. Owned by the loop.
+ * It then has the others keep their staged messages, after which the first may commit. Owned by the loop.
  */
 final class HandOverSearch {
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -43,7 +43,11 @@ final class HandOverSearch {
         this.calls = new LetterCalls(stream.account());
         this.siblings = new StreamLookup(stream.group(), stream.account())
                 .standbys()
-                .filter(other -> stream.account().remote().formerNames().resolve(other.mirror().name()).equals(Round.originOf(stream)))
+                .filter(other -> stream.account()
+                        .remote()
+                        .formerNames()
+                        .resolve(other.mirror().name())
+                        .equals(Round.originOf(stream)))
                 .map(StreamConfig::name)
                 .toList();
         this.cause = cause;
@@ -66,8 +70,11 @@ final class HandOverSearch {
 
     private void note(String standby, WaitingCut cut) {
         if (!cut.equals(waiting.put(standby, cut))) {
-            // Only one standby of an origin is promoted, so this one must have what returns there, whatever the others have.
-            List<String> receivers = cut.receivers().stream().map(name -> siblings.contains(name) ? stream.name() : name).toList();
+            // Only one standby of an origin is promoted, so this one must have what returns there, whatever the others
+            // have.
+            List<String> receivers = cut.receivers().stream()
+                    .map(name -> siblings.contains(name) ? stream.name() : name)
+                    .toList();
             due.addAll(receivers);
             cycle |= receivers.contains(stream.name()) || receivers.isEmpty();
         }
@@ -78,6 +85,7 @@ final class HandOverSearch {
         if (due.isEmpty() && cycle && step == Urgency.STAGE) {
             step = Urgency.KEEP;
             due.addAll(waiting.keySet());
+            due.remove(stream.name());
         }
         if (due.isEmpty()) {
             done.accept(cycle ? waiting : Map.of());

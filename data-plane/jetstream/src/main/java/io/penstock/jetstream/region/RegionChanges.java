@@ -299,8 +299,8 @@ final class RegionChanges {
     private void takeBack(PendingCall pending, StreamConfig origin, boolean planned) {
         Successor successor = Successor.of(origin);
         if (planned || others.reachable(successor.region())) {
-            throw OwnError.PROMOTION_ABORTED.raise(
-                    "the stream is handing over to " + successor.stream() + ": promote that mirror, or delete it");
+            throw OwnError.PROMOTION_ABORTED.raise("the stream is handing over to " + successor.stream()
+                    + ": promote that one if it is still a mirror");
         }
         if (!DryRun.asked(pending.call())) {
             decisions.takeBack(pending.account(), origin);

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
@@ -173,7 +174,7 @@ public final class Cut {
     private Map<String, ConsumerState> durables() {
         Map<String, ConsumerState> byName = new LinkedHashMap<>();
         Stream.concat(consumers.stream(), untracked.stream())
-                .filter(consumer -> !consumer.config().durableName().isEmpty())
+                .filter(consumer -> ConsumerRules.failsOver(consumer.config(), config))
                 .forEach(consumer -> byName.put(consumer.name(), consumer));
         return byName;
     }

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 
 /** What a consumer must obey with regard to the stream and the consumers that are there already. */
 public final class ConsumerRules {
+    private static final long LASTING_NANOS = 60_000_000_000L;
     /** Names the bucket's reader who created a consumer. Clients ignore keys with this prefix when they compare. */
     public static final String READER_KEY = "_nats.watcher.owner";
 
@@ -35,6 +36,15 @@ public final class ConsumerRules {
                 && consumer.sourcing()
                 && consumer.ackPolicy() == AckPolicy.NONE
                 && consumer.metadata().containsKey(FAILOVER_KEY);
+    }
+
+    /**
+     * Whether a standby copies the consumer. One without a durable name is copied if it acknowledges, and either holds a
+     * queue's jobs or is meant to outlast its client. Others would only take places of the account.
+     */
+    public static boolean failsOver(ConsumerConfig consumer, StreamConfig stream) {
+        boolean lasts = stream.retention() != RetentionPolicy.LIMITS || consumer.inactiveThreshold() >= LASTING_NANOS;
+        return !consumer.durableName().isEmpty() || (lasts && consumer.ackPolicy() != AckPolicy.NONE);
     }
 
     /** The stream whose source made this consumer to take jobs, or null. Any client can write that metadata. */
