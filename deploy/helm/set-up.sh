@@ -41,6 +41,8 @@ listed() { grep -qxF -- "$2" "$work/$1"; }
 has_secret() { listed secrets "secret/$1"; }
 key() { cat "$work/keys/$1"; }
 read_secret() { kube get secret "$1" -o "go-template={{index .data \"$2\" | base64decode}}"; }
+# Prints each certificate of a PEM file on one line.
+certificates_in() { tr -d ' \r\n' <"$1" | grep -o 'BEGINCERTIFICATE-*[^-]*'; }
 quiet_openssl() { openssl "$@" 2>"$work/openssl" || die "openssl $1 failed: $(cat "$work/openssl")"; }
 
 read_arguments() {
@@ -83,6 +85,9 @@ read_cluster() {
   fi
   if has_secret "$ca_secret"; then
     read_secret "$ca_secret" "$ca_key" >"$work/bundle"
+    if [ -n "$authorities" ] && grep -qvxFf <(certificates_in "$work/bundle") <(certificates_in "$authorities"); then
+      echo "WARNING: the Secret $ca_secret is kept, and lacks an authority of $authorities. Add it to the Secret's key $ca_key." >&2
+    fi
   elif [ -n "$authorities" ]; then
     { sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$authorities"; echo; } >"$work/bundle"
   else
@@ -116,8 +121,9 @@ merge_keys() {
     [ -f "$file" ] || continue
     name=${file##*/}
     [[ $name =~ ^[a-z0-9-]+$ ]] || die "$file is not named like a key. Move it out of the folder."
-    [ -s "$file" ] || die "$file is empty."
+    [ -n "$(cat "$file")" ] || die "$file is empty."
     if [ ! -e "$work/keys/$name" ]; then
+      ! grep -q $'\r' "$file" || die "$file has a Windows line ending, which would become part of the key. Remove it."
       printf %s "$(cat "$file")" >"$work/keys/$name"
     elif [ "$(cat "$file")" != "$(key "$name")" ]; then
       die "$file differs from that key of the Secret $secret. If the Secret is right, move the file away; old backups may need it."
@@ -221,6 +227,18 @@ issue() {
   case $1 in public | control-plane) echo "WARNING: clients of $2 must trust $folder/tls/ca.crt until you replace that certificate." >&2 ;; esac
 }
 
+# $1: a certificate's Secret; $2: the DNS names that the values need, separated by commas.
+check_names() {
+  local host hosts
+  read_secret "$1" tls.crt >"$work/served.crt"
+  IFS=, read -ra hosts <<<"$2"
+  for host in "${hosts[@]}"; do
+    if [[ $host != '*'* && $(openssl x509 -noout -in "$work/served.crt" -checkhost "$host" 2>&1) == *'NOT match'* ]]; then
+      echo "WARNING: the certificate in the Secret $1 is not for $host. Replace it." >&2
+    fi
+  done
+}
+
 make_certificates() {
   local component name hosts
   while read -r component name hosts; do
@@ -229,8 +247,9 @@ make_certificates() {
   done < <(setting certificate)
   [ -s "$work/bundle" ] || die "give --ca with the authority of the internal certificates."
   has_secret "$ca_secret" || kube create secret generic "$ca_secret" --from-file="$ca_key=$work/bundle"
-  while read -r component name _; do
+  while read -r component name hosts; do
     has_secret "$name" || kube create secret tls "$name" --cert "$work/$component.crt" --key "$work/$component.key"
+    check_names "$name" "$hosts"
   done < <(setting certificate)
 }
 

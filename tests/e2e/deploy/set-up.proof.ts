@@ -128,6 +128,21 @@ test('another run replaces nothing, also without the folder, and adds what new v
   expect(setUp(0, {}, { broker: { jetstream: { encrypted: true } } })).toContain('added store-key');
 });
 
+test('a Windows line ending is refused, and a plain one is dropped', () => {
+  writeFileSync(inHome('copy', 's3-secret-key'), 'key\r\n');
+  expect(setUp(1)).toContain('s3-secret-key has a Windows line ending');
+  writeFileSync(inHome('copy', 's3-secret-key'), 'key\n');
+  expect(setUp(0)).not.toContain('WARNING');
+  expect(stored('penstock-secrets', 's3-secret-key')).toBe('key');
+});
+
+test('a new authority or host that the kept Secrets lack is named', () => {
+  appendFileSync(inHome('ca.crt'), readFileSync(certificate('further', ['further.test']).cert));
+  const output = setUp(0, {}, { leafnodes: { enabled: true, host: 'leaf.example.com' } });
+  expect(output).toContain('lacks an authority of ca.crt');
+  expect(output).toContain('penstock-public-tls is not for leaf.example.com');
+});
+
 test('an empty namespace gets the keys of the folder, and never new ones for old databases', () => {
   sql('create table signing_key ()', 'account_service');
   for (const key of ['wrapping-key', 'billing-database']) {
