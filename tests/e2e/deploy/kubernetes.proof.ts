@@ -56,6 +56,8 @@ async function replacingBrokers(action: () => Promise<unknown>): Promise<void> {
 }
 
 test('upgrade: from the previous release', async ({ browser }) => {
+  // This test installs once and upgrades four times.
+  test.slow();
   const previous = process.env.PENSTOCK_PREVIOUS ?? '';
   await ensureInstalled(previous);
   takeRelease(root);
@@ -161,7 +163,9 @@ test('restore: of a backup into an empty namespace', async ({ browser }) => {
       shell(manual('Backup', 'restore.yaml'), { KC_DB_PASSWORD: secret('keycloak-database') }),
       installWhenRestoreWaits(),
     ]);
-    await shell('kubectl -n penstock wait job/penstock-restore --for=condition=Complete --timeout=1m');
+    // The manual's log ends with the Job's first pod, and a later one may finish the restore.
+    await shell('kubectl -n penstock wait job/penstock-restore --for=condition=Complete --timeout=5m');
+    note(`pods of the restore: ${(await pods('backup')).length}`);
     markInstalled();
     await settled();
   });

@@ -13,7 +13,7 @@ import { connectWith, leaderOf, newStream } from './kubernetes/load.ts';
 import { certificate, inHome, run } from './kubernetes/machine.ts';
 import { BALANCER, HOSTS, TENANT } from './kubernetes/network.ts';
 import { component, isReady, portOf } from './kubernetes/objects.ts';
-import { ask, passes, reachableFrom } from './kubernetes/probes.ts';
+import { ask, expectReachable, passes } from './kubernetes/probes.ts';
 
 let ada: Tenant;
 
@@ -98,18 +98,17 @@ test('the session works on every replica, and billing reads the usage reports', 
 });
 
 test('the network policies admit the calls between the pods, and of strangers only the public ports', async () => {
-  const open = await reachableFrom('stranger');
-  expect(open).toEqual(['broker:4222', 'broker:7422', 'broker:8883', 'broker:9222', 'control-plane:8080', 'database']);
+  const open = ['broker:4222', 'broker:7422', 'broker:8883', 'broker:9222', 'control-plane:8080', 'database'];
   const more = {
+    stranger: [],
     broker: ['account-service:8081', 'broker:6222', 'broker:6322'],
     'account-service': [],
     'control-plane': ['account-service:8081', 'billing:8082'],
     billing: ['account-service:8081'],
     backup: ['account-service:8081'],
   };
-  for (const [from, ports] of Object.entries(more))
-    expect(await reachableFrom(from), from).toEqual([...open, ...ports].sort());
-  expect(await reachableFrom('connectors')).toEqual(['account-service:8081', 'broker:4222', 'control-plane:8080']);
+  for (const [from, ports] of Object.entries(more)) await expectReachable(from, [...open, ...ports]);
+  await expectReachable('connectors', ['account-service:8081', 'broker:4222', 'control-plane:8080']);
 });
 
 test('renewed Secrets are served without a restart', async () => {

@@ -23,6 +23,8 @@ metadata:
   {{- include "penstock.metadata" $self | nindent 2 }}
 spec:
   replicas: {{ $own.replicas }}
+  # A first worker waits for the control plane and for the console's DNS name.
+  progressDeadlineSeconds: 1800
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:

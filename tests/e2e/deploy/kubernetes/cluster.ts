@@ -129,6 +129,8 @@ export async function startControlPlane(): Promise<void> {
     ...[`--service-account-key-file=${signer.cert}`, `--service-account-signing-key-file=${signer.key}`],
     ...[`--kubelet-client-certificate=${cert}`, `--kubelet-client-key=${key}`],
     ...[`--kubelet-certificate-authority=${inHome('ca.crt')}`, '--kubelet-preferred-address-types=InternalIP'],
+    // The watch that records exit codes would otherwise end after 30 to 60 minutes.
+    '--min-request-timeout=21600',
     // Nodes without a kubelet send no heartbeats, and would be tainted for it.
     ...(HAS_KUBELETS ? [] : ['--disable-admission-plugins=TaintNodesByCondition']),
   ]);

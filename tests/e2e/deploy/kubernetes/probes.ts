@@ -1,5 +1,6 @@
 // Looks at the pods' ports from inside the cluster.
 import { spawnSync } from 'node:child_process';
+import { expect } from '@playwright/test';
 import { apply, kubectl, OUTSIDE, pods, zoneOf, ZONES } from './cluster.ts';
 import { shell } from './manual.ts';
 import { TOOLS_IMAGE } from './nodes.ts';
@@ -23,8 +24,8 @@ export function passes(pod: Pod, probe: Probe | undefined): boolean {
   return probe?.httpGet.scheme === 'HTTPS' && ask(pod, probe.httpGet.port, probe.httpGet.path).ok;
 }
 
-/** Which ports of the chart's pods, and whether the database, a pod with the labels of this component can connect to. */
-export async function reachableFrom(kind: string): Promise<string[]> {
+/** Of the pods' ports and the database, a pod with this component's labels must reach exactly the expected ones. */
+export async function expectReachable(kind: string, expected: string[]): Promise<void> {
   const onePerKind = new Map((await pods()).filter(isReady).map((pod) => [component(pod), pod]));
   const targets = [...onePerKind].flatMap(([name, { spec, status }]) =>
     (spec.containers[0].ports ?? []).map(({ containerPort: port }) => [`${name}:${port}`, `${status.podIP} ${port}`]),
@@ -36,12 +37,11 @@ export async function reachableFrom(kind: string): Promise<string[]> {
   apply(probePod(name, kind));
   try {
     await shell(`kubectl -n penstock wait --for=condition=ContainersReady pod/${name} --timeout=2m`);
-    return kubectl(['exec', name, '--', '/bin/busybox', 'sh', '-c', `${script} wait`])
-      .trim()
-      .split('\n')
-      .sort();
+    const probe = ['exec', name, '--', '/bin/busybox', 'sh', '-c', `${script} wait`];
+    // The Nodes apply policies to a new pod some seconds after its start, and do not tell when.
+    await expect.poll(() => kubectl(probe).trim().split('\n').sort(), { message: kind }).toEqual([...expected].sort());
   } finally {
-    kubectl(['delete', 'pod', name, '--now', '--wait=false']);
+    kubectl(['delete', 'pod', name, '--now']);
   }
 }
 
@@ -55,8 +55,8 @@ function probePod(name: string, kind: string): object {
     ...{ runAsNonRoot: true, allowPrivilegeEscalation: false },
     ...{ capabilities: { drop: ['ALL'] }, seccompProfile: { type: 'RuntimeDefault' } },
   };
-  // The Nodes apply policies to a new pod some seconds after its start, and do not tell when.
-  const readinessProbe = { exec: { command: ['/bin/busybox', 'true'] }, initialDelaySeconds: 5, periodSeconds: 1 };
+  // Without the delay, a port could look closed only because the rule that opens it is not there yet.
+  const readinessProbe = { exec: { command: ['/bin/busybox', 'true'] }, initialDelaySeconds: 5, timeoutSeconds: 10 };
   const containers = [{ name: 'probe', image: TOOLS_IMAGE, securityContext, readinessProbe }];
   // The gate never opens, so no tenant's connection is sent here.
   const readinessGates = [{ conditionType: 'penstock.test/never' }];

@@ -5,7 +5,8 @@ kind: Job
 metadata:
   {{- include "penstock.metadata" (list $ "backup" "restore") | nindent 2 }}
 spec:
-  backoffLimit: 0
+  # A starting broker may displace the pod, or a service may restart under it. The next pod goes on where it ended.
+  backoffLimit: 2
   template:
     {{- include "penstock.backupPod" (list $ $arguments $.Values.backup.restore.databaseUser "restore-database") | nindent 4 }}
 {{- end }}

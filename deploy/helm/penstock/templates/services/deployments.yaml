@@ -15,6 +15,8 @@ spec:
   {{- with $delay }}
   minReadySeconds: {{ . }}
   {{- end }}
+  # As long as the start-up probe allows. Helm and kubectl would report a failed rollout after ten minutes.
+  progressDeadlineSeconds: {{ add $delay 1800 }}
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:
