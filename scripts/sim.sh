@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters holds failover standby resends sourcing schemas mqtt cluster balancer metadata elections"
+SIMULATIONS="stream replicated deadletters holds failover standby chains resends sourcing schemas mqtt cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -18,6 +18,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   schemas     three nodes: schema checks and producer headers under the faults of replicated
   mqtt        three nodes: MQTT sessions, takeovers and wills under the faults of replicated
   standby     an origin and its failover mirror under faults: a promotion yields a state that the origin had
+  chains      jobs pass between queues during outages: their failover mirrors hold every job, and catch up
   resends     a client's node resends while leaders die, pause and move: each publish is stored once, in order
   balancer    100 modelled nodes that join, fail, drain and fill: the plan heals, spreads and comes to rest
   metadata    the metadata's log and snapshots on three nodes
@@ -33,6 +34,7 @@ sim_test() {
     deadletters) echo DeadLetterSimulationTest ;;
     holds) echo HoldSimulationTest ;;
     failover) echo FailoverSimulationTest ;;
+    chains) echo 'StandbyChainsTest#aPromotion*+theStandbys*' ;;
     standby) echo 'StandbyModelTest#aPromotion*' ;;
     resends) echo ResendSimulationTest ;;
     schemas) echo SchemaSimulationTest ;;

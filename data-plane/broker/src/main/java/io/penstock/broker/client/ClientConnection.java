@@ -115,7 +115,9 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     public void leadersLost(Set<String> patterns) {
-        onLoop(() -> publisher.pulled.leadersLost(patterns));
+        if (publisher.pulled.pullsFrom(patterns)) {
+            onLoop(() -> publisher.pulled.leadersLost(patterns));
+        }
     }
 
     @Override

@@ -138,6 +138,16 @@ final class PulledConsumers {
         }
     }
 
+    /** Whether one of these leaders may have a pull. Any thread. */
+    boolean pullsFrom(Set<String> patterns) {
+        for (Pull pull : pulls) {
+            if (patterns.contains(leaderPattern(pull.name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void leadersLost(Set<String> patterns) {
         for (Pull pull : pulls) {
             if (patterns.contains(leaderPattern(pull.name))) {

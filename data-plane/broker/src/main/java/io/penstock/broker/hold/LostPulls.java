@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 public final class LostPulls<P> {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-    /** Client libraries pull again by themselves within this time. */
-    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+    /** Client libraries pull again by themselves within this time; the Java client takes 90 s. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final ScheduledExecutorService loop;
     private final Predicate<P> hasLeader;

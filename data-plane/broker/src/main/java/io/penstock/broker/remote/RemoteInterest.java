@@ -102,6 +102,10 @@ public final class RemoteInterest {
         }
         count.decrementAndGet();
         known.remove();
+        // A node that the other region has not dialled hears of its loss only in this way.
+        if (interest.region() != null && interest.pattern().startsWith(Connection.PULL_PREFIX)) {
+            reportLostLeaders(interest.account(), Map.of(interest, known));
+        }
     }
 
     /** The permissions have changed. What is exported before and after is never out of its graph. */

@@ -42,6 +42,25 @@ class LostPullsTest {
     }
 
     @Test
+    void aNodeThatKnewTheLostRegionOnlyThroughARouteTellsItsClientsToo() throws Exception {
+        try (TestingRegions regions = new TestingRegions(UnaryOperator.identity())) {
+            Broker east = regions.add("east");
+            Broker first = regions.add("west", east);
+            Broker second = regions.add("west", east);
+            regions.awaitAll();
+            Broker undialled = first.equals(regions.dialledBy(east, "west")) ? second : first;
+            RawClient leader = regions.client(east, "a", PULL + "LOST.*");
+            RawClient worker = regions.client(undialled, "a", "in");
+            worker.publish(PULL + "LOST.c in", "pull");
+            leader.until("pull");
+
+            regions.stop(east);
+            regions.client(first, "a", PULL + "LOST.*");
+            assertThat(worker.until(STATUS)).isEqualTo("HMSG in 0 34 34\r\n");
+        }
+    }
+
+    @Test
     void theJavaClientIsAlsoToldToResetItsCounts() throws Exception {
         try (TestingHub hub = new TestingHub(1, options -> options);
                 RawClient worker =
