@@ -227,4 +227,50 @@ class FailoverLossTest extends TestingFailover {
         settle();
         assertThat(payloads(westRegion, "S")).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOriginThatWakesFromAPauseAsksBeforeItAcknowledges(boolean promoted) {
+        mirrored("S", "");
+        regions.gateways.silent.add("west");
+        for (int loop = 0; loop <= TestingLoops.GROUP_LOOPS; loop++) {
+            // The control loop wakes last.
+            westRegion.loops.stall(loop, 10 * SECOND + (loop == 0 ? SECOND / 4 : 0));
+        }
+        regions.run(6 * SECOND);
+        if (promoted) {
+            east.ok("STREAM.PROMOTE.M", "");
+        }
+        List<Message> answers = west.send("s.a", "1");
+        west.send("s.a", "2");
+        regions.gateways.silent.clear();
+        regions.run(6 * SECOND);
+        assertThat(payloads(westRegion, "S")).isEqualTo(promoted ? List.of() : List.of("1", "2"));
+        assertThat(answers).map(answer -> answer.status().startsWith("503")).containsExactly(promoted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void limitsThatRefuseMessagesStayUnlessTheMirrorHasExtraHistory(boolean history) {
+        mirrored("S", ",'discard':'new','max_msgs_per_subject':1,'discard_new_per_subject':true");
+        publish(west, 1, 1);
+        settle();
+        if (history) {
+            west.ok("STREAM.PURGE.S", "");
+            publish(west, 2, 2);
+        }
+        east.ok("STREAM.PROMOTE.M", "{'planned':true}");
+        east.json("s.a", "3");
+        assertThat(payloads(eastRegion, "M")).isEqualTo(history ? List.of("1", "2", "3") : List.of("1"));
+    }
+
+    @Test
+    void aPromotionInASilentOutageReportsTheLostPullsOnce() {
+        mirrored("S", "");
+        regions.gateways.silent.add("west");
+        regions.run(6 * SECOND);
+        east.ok("STREAM.PROMOTE.M", "");
+        east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'max_msgs':9"));
+        assertThat(eastRegion.lostPulls).containsExactly("S", "M");
+    }
 }

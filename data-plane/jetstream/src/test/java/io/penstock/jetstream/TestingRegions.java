@@ -87,6 +87,7 @@ final class TestingRegions {
         final String name;
         final Client a;
         GroupHosts hosts;
+        final List<String> lostPulls = new ArrayList<>();
         boolean listening = true;
         DiskSpace room = DiskSpace.ENOUGH;
         private final TestingDisk disk = new TestingDisk();
@@ -150,6 +151,11 @@ final class TestingRegions {
         @Override
         public void addListener(Runnable listener) {
             gateways.listeners.add(listener);
+        }
+
+        @Override
+        public void pullsLost(String account, List<String> streams) {
+            lostPulls.addAll(streams);
         }
 
         @Override

@@ -15,9 +15,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The accounts of one broker. */
 public final class LocalRegistry implements AccountRegistry {
@@ -148,6 +150,17 @@ public final class LocalRegistry implements AccountRegistry {
                 && account.jetStream() != null
                 && !account.hasInterest(message.subject())) {
             context.jetStream().requestUndelivered(account, message.subject(), message.reply());
+        }
+    }
+
+    /** Tells an account's connections that their pulls from these streams are lost. */
+    public void pullsLost(String name, List<String> streams) {
+        LocalAccount account = find(name);
+        if (account != null) {
+            Set<String> patterns = streams.stream()
+                    .map(stream -> Connection.PULL_PREFIX + stream + ".*")
+                    .collect(Collectors.toUnmodifiableSet());
+            account.connections().forEach(connection -> connection.leadersLost(patterns));
         }
     }
 }

@@ -1,16 +1,12 @@
 package io.penstock.broker.cluster;
 
-import io.penstock.broker.Account;
-import io.penstock.broker.Connection;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.resend.Resends;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The {@link ClusterTraffic} of a node with routes. */
@@ -28,13 +24,7 @@ public record MeshTraffic(Mesh mesh) implements ClusterTraffic {
 
     @Override
     public void pullsLost(String name, List<String> streams) {
-        Account account = mesh.context().registry().find(name);
-        if (account != null) {
-            Set<String> patterns = streams.stream()
-                    .map(stream -> Connection.PULL_PREFIX + stream + ".*")
-                    .collect(Collectors.toUnmodifiableSet());
-            account.connections().forEach(connection -> connection.leadersLost(patterns));
-        }
+        mesh.context().registry().pullsLost(name, streams);
     }
 
     /** Each event loop first ends its turn, which hands that turn's messages to the routes. */

@@ -379,4 +379,9 @@ public final class Gateways implements RegionView, RegionLinks, ClusterInterest 
         TrafficStats traffic = open.traffic().plus(new TrafficStats(0, 0, 0, 0, counters.slow.sum()));
         return new Totals(servers, traffic, counters.stale.sum(), counters.dropped.sum());
     }
+
+    @Override
+    public void pullsLost(String account, List<String> streams) {
+        context.registry().pullsLost(account, streams);
+    }
 }

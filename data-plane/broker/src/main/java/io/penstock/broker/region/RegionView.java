@@ -27,6 +27,9 @@ public interface RegionView {
     /** Runs {@code listener} after each change of {@link #others}, on any thread. It must not block. */
     default void addListener(Runnable listener) {}
 
+    /** Tells an account's clients on this node that another region had their pulls from these streams, named in wire bytes. */
+    default void pullsLost(String account, List<String> streams) {}
+
     /** Where other regions connect, or null when nothing listens. */
     default InetSocketAddress address() {
         return null;

@@ -26,6 +26,7 @@ public final class Accounts {
 
     private volatile BiConsumer<String, String> streamWatcher = (account, stream) -> {};
     private volatile boolean regionsInSync = true;
+    private final RegionWatch regionWatch = new RegionWatch();
 
     public Accounts(JetStreamOptions options, CatalogView catalog) {
         this.catalog = catalog;
@@ -47,6 +48,10 @@ public final class Accounts {
     /** By name. */
     public Collection<Account> all() {
         return accounts.values();
+    }
+
+    public RegionWatch regionWatch() {
+        return regionWatch;
     }
 
     public CatalogView catalog() {

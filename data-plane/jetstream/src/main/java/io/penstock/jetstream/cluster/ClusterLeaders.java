@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 public final class ClusterLeaders implements StreamLeaders {
     private static final String ACK = "$JS.ACK.";
     private static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
-    private static final List<String> REQUESTS =
-            List.of(ACK, "$JS.API.CONSUMER.MSG.NEXT.", DIRECT_GET, "$JS.API.STREAM.MSG.GET.");
+    private static final String MSG_GET = "$JS.API.STREAM.MSG.GET.";
+    private static final List<String> REQUESTS = List.of(ACK, "$JS.API.CONSUMER.MSG.NEXT.", DIRECT_GET, MSG_GET);
 
     private record Name(String account, String stream) {}
 
@@ -165,7 +165,9 @@ public final class ClusterLeaders implements StreamLeaders {
         /** Whether only this stream's leader handles such a request under that name. */
         boolean takes(String prefix, String asked) {
             StreamConfig config = assignment.config();
-            if (!asked.equals(name.stream) && machine.state().stream(name.account, asked) != null) {
+            // Under a former name, management reads the superseded stream, and only the metadata leader forwards that.
+            if (!asked.equals(name.stream)
+                    && (prefix.equals(MSG_GET) || machine.state().stream(name.account, asked) != null)) {
                 return false;
             }
             return !prefix.equals(DIRECT_GET)

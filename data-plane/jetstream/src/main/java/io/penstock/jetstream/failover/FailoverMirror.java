@@ -260,7 +260,12 @@ public final class FailoverMirror implements MirrorFeed {
                 state.missingConsumers().size(),
                 !state.stopped().isEmpty(),
                 error,
-                hasCut ? withKept(CutConfig.promoted(machine.config(), state.config())) : null);
+                hasCut
+                        ? withKept(CutConfig.promoted(
+                                machine.config(),
+                                state.config(),
+                                state.history().messages() > 0))
+                        : null);
     }
 
     /** How many staged messages a promotion keeps beside the last cut. */

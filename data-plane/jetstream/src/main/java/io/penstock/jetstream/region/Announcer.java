@@ -1,19 +1,24 @@
 package io.penstock.jetstream.region;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.region.RegionView;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.Slices;
+import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -71,6 +76,7 @@ final class Announcer implements OwnStreams.Watcher {
     private final GroupHost control;
     private final OwnStreams streams;
     private final RegionRpc rpc;
+    private final RegionView view;
     private final ChangeLog log;
     private final Map<Change.Key, List<Claim>> proposed = new HashMap<>();
     private final Set<Claim> open = new HashSet<>();
@@ -85,7 +91,8 @@ final class Announcer implements OwnStreams.Watcher {
     /** While this is above zero the log is incomplete, and is not served. */
     private int rebuilds;
 
-    Announcer(GroupHost control, OwnStreams streams, RegionRpc rpc) {
+    Announcer(GroupHost control, OwnStreams streams, RegionRpc rpc, RegionView view) {
+        this.view = view;
         this.control = control;
         this.streams = streams;
         this.rpc = rpc;
@@ -121,7 +128,16 @@ final class Announcer implements OwnStreams.Watcher {
         Account shared = control.account(account).context().shared();
         if ((config != null && StreamRole.of(config).isPromoted())
                 || !shared.remote().formerNames().isEmpty()) {
-            shared.remoteToChange().formerNames().set(FormerNames.HERE, stream, config);
+            FormerNames names = shared.remoteToChange().formerNames();
+            StreamConfig before = names.holder(stream);
+            names.set(FormerNames.HERE, stream, config);
+            boolean unplanned = config != null && !SkippedSequences.of(config).isEmpty();
+            if (unplanned && (before == null || Promotion.outranks(config, before))) {
+                // An origin that is silent cannot tell its workers, and its gateway may stay open for long.
+                view.pullsLost(
+                        account,
+                        Failover.names(config).stream().map(Subjects::fromUtf8).toList());
+            }
         }
         Change change = new Change(Change.Kind.STREAM, account, stream, config, null);
         put(change);

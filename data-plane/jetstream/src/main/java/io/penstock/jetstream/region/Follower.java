@@ -113,6 +113,14 @@ final class Follower {
         review();
     }
 
+    /** This process was paused, and the region may have promoted its standbys meanwhile. */
+    void paused() {
+        if (reachable) {
+            silentTicks = 0;
+            await(Standing.Doubt.RECONNECTED);
+        }
+    }
+
     void tick() {
         silentTicks = Math.min(MAX_SILENT_TICKS, silentTicks + 1);
         if (awaitedTicks > 0 && (--awaitedTicks == 0 || isSilent())) {

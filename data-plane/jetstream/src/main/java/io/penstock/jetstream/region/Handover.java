@@ -68,6 +68,9 @@ final class Handover {
     private final Decisions decisions;
     private final String region;
 
+    /** All regions in order, this one included. */
+    private List<String> regions;
+
     private long deadline;
     /** Null when it cannot be reached. */
     private RemoteStream origin;
@@ -97,6 +100,9 @@ final class Handover {
     }
 
     void begin(OtherRegions others) {
+        regions = Stream.concat(others.names().stream(), Stream.of(region))
+                .sorted()
+                .toList();
         origin = reachableOrigin(pending, mirror, others);
         if (origin == null) {
             giveUp(UNREACHABLE);
@@ -361,15 +367,13 @@ final class Handover {
     private SkippedSequences apartFromOtherStandbys(SkippedSequences gap) {
         RemoteStreams remote = pending.account().context().remote();
         String name = remote.formerNames().resolve(mirror.mirror().name());
-        Stream<String> others = remote.byName().stream()
+        boolean alone = remote.byName().stream()
                 .flatMap(List::stream)
-                .filter(other -> StreamRole.of(other.config()).isStandby()
-                        && name.equals(remote.formerNames()
-                                .resolve(other.config().mirror().name())))
-                .map(RemoteStream::region);
-        List<String> regions =
-                Stream.concat(others, Stream.of(region)).distinct().sorted().toList();
-        return gap.toSlot(regions.indexOf(region), regions.size());
+                .map(RemoteStream::config)
+                .filter(other -> StreamRole.of(other).isStandby())
+                .noneMatch(other ->
+                        name.equals(remote.formerNames().resolve(other.mirror().name())));
+        return alone ? gap : gap.toSlot(regions.indexOf(region), regions.size());
     }
 
     private void promote(StreamConfig ofCut, SkippedSequences skipped, String stateAt) {

@@ -55,7 +55,7 @@ public final class RegionNode {
         assert control.loop().inLoop();
         rpc = new RegionRpc(control, settings.system());
         others = new OtherRegions(hosts, own, settings.view(), rpc, file);
-        announcer = new Announcer(control, own, rpc);
+        announcer = new Announcer(control, own, rpc, settings.view());
         calls = new RegionCalls(control, others, rpc);
         decisions = new Decisions(control, own, others, calls, rpc, announcer);
         decisions.start();
@@ -134,6 +134,7 @@ public final class RegionNode {
     /** Before the streams stop, so that no other region takes them for deleted. */
     public void stop() {
         stopped = true;
+        hosts.accounts().regionWatch().stop();
         others.save();
         announcer.stop();
         calls.close();

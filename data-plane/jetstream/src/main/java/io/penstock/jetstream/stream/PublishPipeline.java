@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.RegionWatch;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.config.Successor;
@@ -38,6 +39,8 @@ final class PublishPipeline {
     /** How long a group that hands over its leadership waits for one stream's schema checks. */
     private static final long MAX_SETTLE_NANOS = 20_000_000L;
 
+    private static final long PAUSE_CHECK_NANOS = 100_000_000L;
+
     private final StreamWriter writer;
     private final Ownership ownership;
     private final GroupLoop loop;
@@ -60,6 +63,7 @@ final class PublishPipeline {
     /** What waits for news of a standby's region, within the ingest bound; null unless the stream is in doubt. */
     private List<Runnable> held;
 
+    private long lastPauseEnd;
     private boolean closed;
 
     PublishPipeline(StreamWriter writer, Ownership ownership) {
@@ -127,7 +131,7 @@ final class PublishPipeline {
             command.resumeAt(stage.next());
             progress = switch (stage) {
                 case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
-                case SCHEMA -> held == null ? checkSchema(command) : hold(command);
+                case SCHEMA -> isInDoubt() ? hold(command) : checkSchema(command);
                 case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
                 case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
                 case STORE -> isSuperseded(command) ? miss(command) : store(command);
@@ -159,6 +163,22 @@ final class PublishPipeline {
 
     private Progress checkSchema(PublishCommand command) {
         return gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
+    }
+
+    /** After a pause of this node, queued publishes can run before the control loop puts the stream in doubt. */
+    private boolean isInDoubt() {
+        // Only a stream that has had a standby records its deletions.
+        if (held == null && !closed && writer.machine().features().deletions().exists()) {
+            RegionWatch watch = writer.account().node().regionWatch();
+            if (watch.isOverdue(loop.steady())) {
+                held = new ArrayList<>();
+                loop.schedule(PAUSE_CHECK_NANOS, this::regionsChanged);
+            } else if (watch.lastPauseEnd() != lastPauseEnd) {
+                lastPauseEnd = watch.lastPauseEnd();
+                regionsChanged();
+            }
+        }
+        return held != null;
     }
 
     private Progress hold(PublishCommand command) {

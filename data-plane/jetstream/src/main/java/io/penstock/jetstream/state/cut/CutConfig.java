@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.cut;
 
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.text.WorkerSettings;
@@ -37,9 +38,13 @@ public final class CutConfig {
         return origin > 0 && (own <= 0 || own > origin) ? own : origin;
     }
 
-    /** What an update may not turn off stays on. */
-    public static StreamConfig promoted(StreamConfig own, StreamConfig cut) {
-        StreamConfig limited = allowsHistory(cut) ? withLongerLimits(own, cut) : cut;
+    /**
+     * What an update may not turn off stays on. With {@code discard: new} the origin's limits decide what is admitted, so
+     * they give way only to extra history that exists.
+     */
+    public static StreamConfig promoted(StreamConfig own, StreamConfig cut, boolean hasHistory) {
+        boolean longer = allowsHistory(cut) && (hasHistory || cut.discard() != DiscardPolicy.NEW);
+        StreamConfig limited = longer ? withLongerLimits(own, cut) : cut;
         return limited.placedAs(own).toBuilder()
                 .name(own.name())
                 .storage(own.storage())

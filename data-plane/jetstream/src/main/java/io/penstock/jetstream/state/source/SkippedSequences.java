@@ -84,11 +84,11 @@ public record SkippedSequences(long first, long last) {
      * Widens the gap to the start of one of a region's slots. The slots go to the regions in turn from sequence 0 on, so they
      * do not depend on what a standby has copied or when it is promoted.
      *
-     * @param rank of the region among the {@code regions} that have a standby of the origin, from 0
+     * @param rank of the region among all {@code regions}, from 0
      */
     public SkippedSequences toSlot(int rank, int regions) {
         long end = last + Math.floorMod(rank * SLOT_SEQUENCES - last, regions * SLOT_SEQUENCES);
-        return regions == 1 || last > MAX_JAVASCRIPT_INTEGER / 2 ? this : new SkippedSequences(first, end);
+        return last > MAX_JAVASCRIPT_INTEGER / 2 ? this : new SkippedSequences(first, end);
     }
 
     /** How many of them lie between two sequences, both included. */
