@@ -11,6 +11,10 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
+import io.penstock.broker.Management;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountLimits;
+import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +43,7 @@ class RegionsWireTest {
     Path directory;
 
     private TestingIdentities identities;
+    private String accountJwt;
     private TestingSites sites;
     private TestingNode west;
     private TestingClient inEast;
@@ -55,6 +60,7 @@ class RegionsWireTest {
             anEdgeOfOneRegionExchangesMessagesWithTheOther();
             clientsSeeNoRequestBetweenRegions();
             aWorkerKeepsItsPositionAndItsPermissionsInAFailover();
+            managementReadsTheSupersededStreamFromTheSuccessorsRegion();
             bucketsKeepTheirNamesInAFailover();
             aMirrorTakesOverFromADeadRegion();
             theReturnShowsAConflictAndKeepsBothCopies();
@@ -63,6 +69,11 @@ class RegionsWireTest {
     }
 
     private void start() throws Exception {
+        accountJwt = identities.signed(AccountClaims.builder(identities.account(), "A")
+                .limits(AccountLimits.UNLIMITED.withJetStream(
+                        new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)))
+                .signingKeys(List.of(identities.addManagement()))
+                .build());
         for (int i = 0; i < EAST_NODES; i++) {
             String cluster = "cluster { name: east, listen: \"127.0.0.1:%d\", routes: [%s] }\n"
                     .formatted(ports.get(EAST_NODES + 1 + i), urls(ports.subList(EAST_NODES + 1, ports.size() - 1)));
@@ -88,7 +99,7 @@ class RegionsWireTest {
         String preload = "resolver_preload { ";
         return identities
                         .configuration(directory.resolve(node).resolve("jwt"))
-                        .replace(preload, preload + identities.account() + ": " + identities.accountJwt() + ", ")
+                        .replace(preload, preload + identities.account() + ": " + accountJwt + ", ")
                 + """
                 authorization { timeout: 10 }
                 jetstream { store_dir: "@STORE@", domain: all }
@@ -105,6 +116,7 @@ class RegionsWireTest {
         return new TestingClient(sites.connect(
                 node,
                 Options.builder()
+                        .inboxPrefix(user.equals("management") ? Management.INBOX_PREFIX : "_INBOX.")
                         .authHandler(
                                 Nats.credentials(identities.credentials(user).toString()))));
     }
@@ -156,7 +168,7 @@ class RegionsWireTest {
         inWest.stream("LOG", "'subjects':['log'],'num_replicas':3,'placement':{'cluster':'east'}");
         inEast.stream("COPY", "'mirror':{'name':'ORDERS'},'num_replicas':3");
         assertThat(cli(false, west, "stream add X --subjects=x --cluster=south --defaults"))
-                .contains("no suitable peers for placement (10005)");
+                .contains("no suitable peers for placement", "is no region of this account", "(10005)");
         inEast.publish("orders.new", 1, 100);
         inWest.publish("log", 1, 100);
 
@@ -290,6 +302,31 @@ class RegionsWireTest {
         assertThat(refusal.join()).containsIgnoringCase("permissions violation");
         inEast.awaitMessages("JOBS", 1);
         inEast.require("STREAM.DELETE.JOBS_EAST", "");
+    }
+
+    /** Of two leaders of the promoted stream, at least one does not lead the metadata. */
+    private void managementReadsTheSupersededStreamFromTheSuccessorsRegion() throws Exception {
+        inWest.stream("OLD", "'subjects':['old']");
+        inWest.publish("old", 1, 1);
+        inEast.stream("NEW", "'num_replicas':3,'mirror':{'name':'OLD'},'metadata':{'penstock.failover':'true'}");
+        inEast.awaitMessages("NEW", 1);
+        inEast.require("STREAM.PROMOTE.NEW", "");
+        inEast.require("STREAM.PURGE.NEW", "");
+        try (TestingClient management = connect(easts.getFirst(), "management")) {
+            management.require("STREAM.MSG.GET.OLD", "{'seq':1}");
+            String first =
+                    inEast.require("STREAM.INFO.NEW", "").at("/cluster/leader").asText();
+            inEast.require("STREAM.LEADER.STEPDOWN.NEW", "");
+            await(
+                    "another leader",
+                    () -> !inEast.attempt("STREAM.INFO.NEW")
+                            .at("/cluster/leader")
+                            .asText(first)
+                            .equals(first));
+            management.require("STREAM.MSG.GET.OLD", "{'seq':1}");
+        }
+        inWest.require("STREAM.DELETE.OLD", "");
+        inEast.require("STREAM.DELETE.NEW", "");
     }
 
     private void bucketsKeepTheirNamesInAFailover() throws Exception {
