@@ -42,7 +42,7 @@ class SocketTimeoutTest extends BillingTest {
     @Test
     void migrationsAskForThePrimary() throws SQLException {
         try (Connection connection = flyway.getConfiguration().getDataSource().getConnection()) {
-            assertThat(connection.getMetaData().getURL()).endsWith("/postgres?targetServerType=primary");
+            assertThat(connection.getMetaData().getURL()).endsWith("/postgres?targetServerType=preferPrimary");
         }
     }
 }

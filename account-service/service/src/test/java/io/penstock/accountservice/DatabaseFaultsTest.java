@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.penstock.testkit.FreePorts;
+import io.penstock.testkit.PgBouncer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -49,7 +51,8 @@ class DatabaseFaultsTest {
 
     @Test
     void oneProcessOutlivesTwoFailoversAndAHang() throws Exception {
-        install();
+        startServers();
+        install("jdbc:postgresql://127.0.0.1:%s,127.0.0.1:%s/postgres".formatted(ports.get(0), ports.get(1)));
         String account = TestingTraffic.newAccount(api);
         String creds = TestingTraffic.issue(api, account).text("creds");
 
@@ -90,7 +93,18 @@ class DatabaseFaultsTest {
         }
     }
 
-    private void install() throws Exception {
+    /** PgBouncer repeats to all clients what the server said at its first connection. */
+    @Test
+    void usesAPromotedServerThatWasFirstReachedAsAStandby() throws Exception {
+        startServers();
+        String url = PgBouncer.jdbcUrl(ports.get(1), "postgres");
+        DriverManager.getConnection(url, "postgres", "").close();
+        execute(1, "select pg_promote()");
+        install(url);
+        assertThat(change().status()).isEqualTo(201);
+    }
+
+    private void startServers() throws Exception {
         installation = new TestingInstallation(folder);
         start(0);
         servers[0].close();
@@ -99,14 +113,15 @@ class DatabaseFaultsTest {
                 .succeed();
         start(0);
         startStandby(1);
+    }
+
+    private void install(String url) throws Exception {
         String secret = TestingInstallation.newSecret();
         api = new TestingControlPlane("control-plane", Base64.getDecoder().decode(secret), () -> installation.port(0));
         installation.service(
                 0,
                 Map.of(
-                        "quarkus.datasource.jdbc.url",
-                                "jdbc:postgresql://127.0.0.1:%s,127.0.0.1:%s/postgres"
-                                        .formatted(ports.get(0), ports.get(1)),
+                        "quarkus.datasource.jdbc.url", url,
                         "penstock.metrics.port", String.valueOf(probePort),
                         "penstock.statement.secret", secret,
                         "penstock.bootstrap.dir", folder.resolve("trust").toString(),

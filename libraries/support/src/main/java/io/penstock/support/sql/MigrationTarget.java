@@ -23,7 +23,7 @@ public final class MigrationTarget implements SmallRyeConfigBuilderCustomizer {
             if (url == null || !url.startsWith("jdbc:postgresql:") || url.contains("targetServerType=")) {
                 return given;
             }
-            return given.withValue(url + (url.contains("?") ? "&" : "?") + "targetServerType=primary");
+            return given.withValue(url + (url.contains("?") ? "&" : "?") + "targetServerType=preferPrimary");
         }
     }
 }
