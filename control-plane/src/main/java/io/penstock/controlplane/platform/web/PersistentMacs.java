@@ -16,7 +16,7 @@ import org.jboss.logging.Logger;
  * MACs that stay the same when the session secret is rotated. They stand for addresses in rows that hold no address, and are the secrets of
  * authenticator apps, so nobody could replace them. Each key is derived from the first secret and stored sealed; a start seals it under the present secret.
  */
-@Startup
+@Startup(-1) // Before the scheduler, whose jobs can keep a slow start from getting a database connection.
 @Singleton
 public final class PersistentMacs {
     private static final Logger LOG = Logger.getLogger(PersistentMacs.class);
