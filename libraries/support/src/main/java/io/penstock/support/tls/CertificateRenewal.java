@@ -1,5 +1,6 @@
 package io.penstock.support.tls;
 
+import org.eclipse.microprofile.config.Config;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.ShutdownEvent;
@@ -35,6 +36,7 @@ class CertificateRenewal {
     private final Vertx vertx;
     private final Event<CertificateUpdatedEvent> updates;
     private final Duration interval;
+    private final KeyStoreFiles files;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("certificate-renewal").daemon().factory());
 
@@ -45,11 +47,13 @@ class CertificateRenewal {
 
     CertificateRenewal(
             Vertx vertx,
+            Config config,
             Event<CertificateUpdatedEvent> updates,
             @ConfigProperty(name = "penstock.tls.check-interval", defaultValue = "10s") Duration interval) {
         this.vertx = vertx;
         this.updates = updates;
         this.interval = interval;
+        this.files = new KeyStoreFiles(config);
     }
 
     void start(
@@ -80,6 +84,10 @@ class CertificateRenewal {
     }
 
     private void check(TlsConfiguration listener) {
+        // A reload encrypts the key into a new key store, which is expensive.
+        if (!files.mayHaveChanged() && !failing) {
+            return;
+        }
         try {
             if (!listener.reload()) {
                 throw new GeneralSecurityException("they cannot be read, or hold no certificate and key");
