@@ -1,13 +1,13 @@
 package io.penstock.support.tls;
 
-import java.nio.file.Path;
-import java.util.List;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
-import java.nio.file.Files;
-import java.io.IOException;
 import org.eclipse.microprofile.config.Config;
 
 /** Notices changes of the files that the settings below {@code quarkus.tls.key-store} name. Not thread-safe. */

@@ -1,15 +1,16 @@
 package io.penstock.support.tls;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.smallrye.config.SmallRyeConfigBuilder;
+
 import io.smallrye.config.EnvConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class KeyStoreFilesTest {
     @Test
@@ -17,7 +18,8 @@ class KeyStoreFilesTest {
         Path certificate = Files.writeString(folder.resolve("tls.crt"), "old");
         Path key = Files.writeString(folder.resolve("tls.key"), "old");
         KeyStoreFiles files = new KeyStoreFiles(new SmallRyeConfigBuilder()
-                .withSources(new EnvConfigSource(Map.of("QUARKUS_TLS_KEY_STORE_PEM_0_CERT", certificate.toString()), 300))
+                .withSources(
+                        new EnvConfigSource(Map.of("QUARKUS_TLS_KEY_STORE_PEM_0_CERT", certificate.toString()), 300))
                 .withDefaultValue("quarkus.tls.key-store.pem.0.key", key.toString())
                 .withDefaultValue("quarkus.tls.key-store.credentials-provider.password-key", "password")
                 .build());
