@@ -156,6 +156,25 @@ class StandbyHandOverTest extends TestingFailover {
     }
 
     @Test
+    void aDeadLetterStaysWhileTheStandbyLacksTheConsumerThatGotItsJob() {
+        queueWithDeadLetters();
+        west.ok("CONSUMER.DELETE.S.c", "");
+        settle();
+        east.consumer("M", "c", "");
+        west.consumer("S", "c", DEAD_LETTERS);
+        terminate(west);
+        settle();
+        west.ok("CONSUMER.REDRIVE.S.c", "{'all':true}");
+        regions.run(30 * SECOND);
+        assertThat(payloads(westRegion, "NEXT")).isEmpty();
+        assertThat(payloads(eastRegion, "NEXT_M")).containsExactly("1");
+
+        assertThat(work(west, "S.c", 9)).containsExactly("1");
+        regions.run(15 * SECOND);
+        assertThat(payloads(eastRegion, "NEXT_M")).isEmpty();
+    }
+
+    @Test
     void redrivenDeadLettersStayInTheirStandbyUntilTheOtherHasTheJobs() {
         redriveWhileTheStandbyIsBehind();
         // Another job dies meanwhile, so messages pass in both directions.

@@ -22,8 +22,10 @@ import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -73,6 +75,9 @@ final class CutTaker {
     private long heardAt = Long.MIN_VALUE;
 
     private long retryMissingAt = Long.MIN_VALUE;
+
+    /** The origin's consumers that have redriven jobs. After a commit, only the missing ones. */
+    private final Set<String> withRedriven = new HashSet<>();
 
     CutTaker(StreamLeader stream, HandOvers handOvers) {
         this.stream = stream;
@@ -197,6 +202,8 @@ final class CutTaker {
         List<ConsumerState> changed = consumers.changed().keySet().stream()
                 .map(name -> consumers.decode(name, 0))
                 .toList();
+        withRedriven.removeAll(consumers.changed().keySet());
+        changed.stream().filter(HandOvers::hasRedriven).forEach(consumer -> withRedriven.add(consumer.name()));
         if (consumers.whole()) {
             retryMissingAt = loop.steady() + MISSING_RETRY_NANOS;
         }
@@ -241,6 +248,7 @@ final class CutTaker {
                 stream.feature(SourceLinks.class).deleteConsumers();
             }
             tookCut = true;
+            withRedriven.retainAll(state.missingConsumers().keySet());
             confirm(
                     round,
                     offeredAt,
@@ -260,6 +268,11 @@ final class CutTaker {
     /** How long to wait after a successful round. */
     long pauseNanos() {
         return pauseNanos;
+    }
+
+    /** Whether a consumer that could not be copied has redriven jobs. Valid after a round that succeeded. */
+    boolean lacksRedrivenJobs() {
+        return state.missingConsumers().keySet().stream().anyMatch(withRedriven::contains);
     }
 
     boolean isTransferring() {

@@ -215,6 +215,9 @@ public final class FailoverMirror implements MirrorFeed {
         if (!error.isEmpty() && state.stopped().isEmpty()) {
             return LetterReply.refused(error);
         }
+        if (error.isEmpty() && cuts.lacksRedrivenJobs()) {
+            return LetterReply.refused("it could not copy a consumer that has redriven jobs");
+        }
         return linked && older.isBehind() ? LetterReply.refused(CATCHING_UP) : LetterReply.ok(Headers.NONE);
     }
 
