@@ -87,7 +87,7 @@ public final class Ladder {
 
     /** A ladder on which this step begins no earlier than {@code until}. Later steps keep their distance from it. */
     Ladder postponing(Step step, Instant until) {
-        return new Ladder(days, new Postponed(step.ordinal(), until));
+        return new Ladder(days, new Postponed(List.of(Step.values()).indexOf(step), until));
     }
 
     /**
