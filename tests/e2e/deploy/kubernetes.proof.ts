@@ -77,7 +77,7 @@ test('rollout: of the services', async ({ browser }) => {
   await ensureInstalled();
   const before = (await settled()).filter((pod) => component(pod) !== 'broker');
   const load = await Load.during(await apiTenant(browser, 'ada'), 'SERVICES', async () => {
-    await shell('kubectl -n penstock rollout restart deployment');
+    await shell(manual('Node maintenance', 'rollout restart'));
     await settled();
   });
   expectUnnoticed(load);
@@ -100,6 +100,7 @@ test("drain: of the stream leader's Node", async ({ browser }) => {
     expect((await pods()).filter((pod) => pod.spec.nodeName === NODE)).toEqual([]);
     await load.goesOn();
     await shell(manual('Node maintenance', 'kubectl uncordon'), { NODE });
+    await shell(manual('Node maintenance', 'rollout restart'));
     await settled();
   });
   expectUnnoticed(seen);

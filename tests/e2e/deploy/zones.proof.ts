@@ -132,7 +132,8 @@ test('renewed Secrets are served without a restart', async () => {
   })) {
     const renewed = readFileSync(certificate(`${issue}-${name}`, []).cert, 'utf8');
     const served = () => ZONES.map(() => run('openssl', ['s_client', '-connect', address]).includes(renewed));
-    await expect.poll(served, { message: name }).toEqual([true, true, true]);
+    // A service closes a connection that arrives during the swap; see docs/operations/tls.md.
+    await expect(() => expect(served(), name).toEqual([true, true, true])).toPass({ timeout: 60_000 });
   }
 });
 

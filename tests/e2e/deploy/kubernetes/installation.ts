@@ -47,7 +47,6 @@ const VALUES = {
     minReadySeconds: 10,
   },
   accountService: { ...small('100m'), replicas: 2 },
-  // With less, a new pod loads classes for so long during a rollout that its first call times out.
   controlPlane: { ...small('300m'), replicas: 2 },
   billing: { ...small('100m'), replicas: 2 },
   connectors: { ...small('100m'), enabled: true, replicas: 1, allowedNetworks: [`${WEBHOOK}/32`] },
