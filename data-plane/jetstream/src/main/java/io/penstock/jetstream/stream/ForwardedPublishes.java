@@ -244,7 +244,7 @@ public final class ForwardedPublishes {
             String reply = in.bool() ? in.latin() : null;
             PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
             if (overtaken && replies.wanted(reply)) {
-                // Any other may have a direct copy here, which gets the answer.
+                // A publish that may also have arrived directly gets no refusal, because that copy may be stored.
                 if (early || regional) {
                     replies.notTaken(reply);
                 }
