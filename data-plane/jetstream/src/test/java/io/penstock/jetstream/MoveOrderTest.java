@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.storage.StreamStore;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -188,6 +190,25 @@ class MoveOrderTest {
                                 .at("/message/data")
                                 .asText()))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aNewLeaderDoesNotStoreAgainWhatWentAheadOfAStalledSource() {
+        withReply = false;
+        moveUnderLoad("", 7 * SECOND);
+        int beforeArrival = sent;
+        publishForASecond();
+        nodes.cluster.run(3 * SECOND);
+        nodes.moveOther("n3");
+        nodes.cluster.run(8 * SECOND);
+
+        StreamStore store = nodes.stream("S").machine().store();
+        assertThat(LongStream.rangeClosed(1, store.state().lastSequence())
+                        .mapToObj(seq ->
+                                Integer.valueOf(new String(store.load(seq).payload(), UTF_8))))
+                .doesNotHaveDuplicates()
+                .containsAll(
+                        IntStream.rangeClosed(beforeArrival + 1, sent).boxed().toList());
     }
 
     @Test

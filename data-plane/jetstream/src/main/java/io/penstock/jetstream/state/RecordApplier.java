@@ -104,9 +104,7 @@ public final class RecordApplier {
 
     /** The records that have nothing to report. */
     private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
-        if (stream.phase() == Phase.IMPORTING && stream.generation() != 0) {
-            stream.movedInAt = now;
-        }
+        boolean movesIn = stream.phase() == Phase.IMPORTING && stream.generation() != 0;
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
             case SCHEMAS -> {
@@ -122,6 +120,10 @@ public final class RecordApplier {
             case FENCE -> stream.fence(in.varint());
             case UNFENCE -> stream.unfence(in.varint());
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
+        }
+        if (movesIn) {
+            stream.movedInAt = now;
+            stream.movedInSequence = stream.store().state().lastSequence();
         }
     }
 

@@ -76,6 +76,8 @@ public final class StreamMachine implements Checkpointed {
     /** The time of the last record that brought state from another group, or 0. It is not saved. */
     long movedInAt;
 
+    long movedInSequence;
+
     /** Set by the checkpointer when a write failed: what was frozen is not on disk. */
     private volatile boolean checkpointFailed;
 
@@ -307,8 +309,9 @@ public final class StreamMachine implements Checkpointed {
         messages.events().phaseChanged();
     }
 
-    public boolean movedInSince(long time) {
-        return movedInAt != 0 && movedInAt >= time;
+    /** Whether the stream came from another group at this time or later, and has stored nothing since. */
+    public boolean isUnusedSinceMove(long time) {
+        return movedInAt != 0 && movedInAt >= time && store().state().lastSequence() == movedInSequence;
     }
 
     /** Takes no more changes, because of this version of the metadata. */

@@ -84,11 +84,11 @@ public final class ForwardedPublishes {
     /** Whether a direct publish went ahead before the source had caught up. */
     private boolean overtaken;
 
-    /** Whether this leader took direct publishes that {@link #balance} lacks. Their copies cannot be recognised. */
+    /** Whether the stream may have direct publishes that {@link #balance} lacks. Their copies cannot be recognised. */
     private final boolean untracked;
 
     /**
-     * @param untracked whether this leader has already taken a direct publish
+     * @param untracked whether this leader or an earlier one may already have taken a direct publish
      * @param over runs when nothing is to be told apart any more
      */
     ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable over) {

@@ -77,7 +77,7 @@ final class PublishPipeline {
             schemasChanged();
         }
         // The source of a move may still forward to a leader that did not import the stream.
-        if (writer.machine().movedInSince(loop.now() - ForwardedPublishes.LONGEST)) {
+        if (isUnusedSinceMove()) {
             arrived(false);
         }
     }
@@ -334,12 +334,17 @@ final class PublishPipeline {
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
+            boolean untracked = tookDirectPublish || !(imported || isUnusedSinceMove());
             arrival = new ForwardedPublishes(
-                    loop, writer.account().loopContext().regional(), tookDirectPublish, this::endArrival);
+                    loop, writer.account().loopContext().regional(), untracked, this::endArrival);
         }
         if (imported) {
             arrival.hold();
         }
+    }
+
+    private boolean isUnusedSinceMove() {
+        return writer.machine().isUnusedSinceMove(loop.now() - ForwardedPublishes.LONGEST);
     }
 
     boolean awaitsForwarded() {
