@@ -5,7 +5,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.state.CutRecord;
+import io.penstock.protocol.jetstream.ProducerHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -458,24 +458,36 @@ class StandbyHandOverTest extends TestingFailover {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 500_000})
-    void aPromotionReadsOnlyTheNewestKeptMessages(int bytes) {
-        int count = bytes == 1 ? CutRecord.MAX_ADOPTED_MESSAGES : 17;
-        List<String> standbys = ring(2, ",'allow_msg_ttl':true", () -> {
-            for (int i = 0; i < 2 * (count + 1); i++) {
-                byte[] headers = TestingNode.headers("Nats-Msg-Id", "id" + i / 2, "Nats-TTL", "60s");
-                west.client.publish("more." + i % 2 + ".a", null, headers, new byte[bytes]);
-                regions.run(SECOND / 10_000);
+    void theOldestOfManyKeptMessagesHaveTheirState(int bytes) {
+        int count = bytes == 1 ? 5_000 : 18;
+        // The ids of the small messages fill more than one part.
+        String id = "i".repeat(250);
+        String[] produced = {ProducerHeaders.PRODUCER, "p", ProducerHeaders.SEQUENCE, "1", "Nats-TTL", "60s"};
+        List<String> standbys = ring(2, ",'allow_msg_ttl':true,'allow_msg_schedules':true", () -> {
+            for (String prefix : List.of("more.0.", "more.1.")) {
+                west.json(prefix + "a", "x", produced);
+                west.json(
+                        prefix + "plan",
+                        "plan",
+                        "Nats-Schedule",
+                        "@every 2m",
+                        "Nats-Schedule-Target",
+                        prefix + "fired");
+                for (int i = 0; i < count; i++) {
+                    byte[] headers = TestingNode.headers("Nats-Msg-Id", id + i, "Nats-TTL", "60s");
+                    west.client.publish(prefix + "a", null, headers, new byte[bytes]);
+                    regions.run(SECOND / 10_000);
+                }
             }
         });
         failOverAfterTheFirstCommit(standbys);
         int waited = hasGivenUpItsJob("M0") ? 1 : 0;
-        assertThat(east.messages("M" + waited)).isEqualTo(count + 3);
-        assertThat(List.of("id0", "id1"))
-                .map(id -> east.json("more." + waited + ".a", "x", "Nats-Msg-Id", id)
-                        .has("duplicate"))
-                .containsExactly(false, true);
-        regions.run(70 * SECOND);
-        assertThat(payloads(eastRegion, "M" + waited)).containsExactlyInAnyOrder("M0", "M1", "x");
+        assertThat(List.of(produced, new String[] {"Nats-Msg-Id", id + 0}))
+                .allMatch(headers ->
+                        east.json("more." + waited + ".a", "x", headers).has("duplicate"));
+        assertThat(east.messages("M" + waited)).isEqualTo(count + 4);
+        regions.run(130 * SECOND);
+        assertThat(payloads(eastRegion, "M" + waited)).containsExactlyInAnyOrder("M0", "M1", "plan", "plan");
     }
 
     @Test

@@ -14,6 +14,8 @@ import io.penstock.jetstream.failover.TestingOffers;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.TestingPicture;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
+import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.KeptCut;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.ProducerHeaders;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,10 +48,6 @@ class StandbyModelTest {
             "'max_msgs_per_subject':2,'subject_delete_marker_ttl':2000000000",
             "'retention':'workqueue','discard':'new','max_msgs_per_subject':3,'discard_new_per_subject':true");
 
-    /** A standby that waits in a cycle also keeps later messages. */
-    private static final List<String> CHANGED_BY_KEPT =
-            List.of("configuration", "messages", "last id", "ids", "ends of life", "SCHEDULES");
-
     @Test
     void aPromotionYieldsTheOriginsStateAtTheLastCut() {
         Seeds.play("standby", 12, seed -> new Run(seed).play());
@@ -60,6 +59,14 @@ class StandbyModelTest {
             Run run = new Run(seed * KINDS.size());
             run.faults.withArchive(run::play);
         });
+    }
+
+    @Test
+    void alsoWhenTheStandbyKeepsLaterMessages() {
+        Seeds.play("standby in a cycle", 4, seed -> new Run(seed).playCycle());
+        assertThat(IntStream.rangeClosed(1, 12).anyMatch(seed -> new Run(seed).playCycle()))
+                .as("a seed in which this standby of the two keeps messages")
+                .isTrue();
     }
 
     /** A kind of state that no operation makes would be compared in vain. */
@@ -82,6 +89,7 @@ class StandbyModelTest {
         private String identity;
         private int lossPercent;
         private boolean deadLettersUncopied;
+        private boolean standbysCutOff;
 
         /** How many more replies the link carries. */
         private int repliesLeft = Integer.MAX_VALUE;
@@ -98,9 +106,10 @@ class StandbyModelTest {
 
         private boolean carries(String node, String subject, byte[] payload) {
             if (!subject.contains(".letters.")) {
-                return !(deadLettersUncopied
-                        && subject.endsWith(".LETTERS.DEAD")
-                        && LetterRequest.isForFailover(payload));
+                boolean cutOff = standbysCutOff
+                        ? subject.contains(".LETTERS.")
+                        : deadLettersUncopied && subject.endsWith(".LETTERS.DEAD");
+                return !(cutOff && LetterRequest.isForFailover(payload));
             }
             long id = TestingOffers.idIn(payload, identity);
             StreamLeader origin = id == 0 ? null : nodes.nodes.get(node).stream("S");
@@ -129,6 +138,49 @@ class StandbyModelTest {
             while (repliesLeft > 0) {
                 step();
             }
+            return promoteAndCompare();
+        }
+
+        /** Jobs die and are redriven during outages, which makes a cycle of waits. Returns whether the standby kept messages. */
+        boolean playCycle() {
+            create();
+            for (int outage = 0; outage < 2 && !keepsLaterMessages(); outage++) {
+                calm();
+                standbysCutOff = true;
+                for (int step = 0; step < STEPS / 4; step++) {
+                    publish();
+                    work();
+                }
+                terminateJobs();
+                api("CONSUMER.REDRIVE.S.c0", "{'all':true}");
+                nodes.cluster.run(random.nextLong(3 * SECOND, 6 * SECOND));
+                terminateJobs();
+                IntStream.range(0, STEPS / 8).forEach(_ -> publish());
+                standbysCutOff = false;
+                long end = nodes.cluster.now() + 30 * SECOND;
+                nodes.cluster.runUntil(() -> keepsLaterMessages() || nodes.cluster.now() > end, 60 * SECOND);
+            }
+            boolean keeps = keepsLaterMessages();
+            repliesLeft = 0;
+            faults.checkpoint();
+            faults.crash();
+            var _ = promoteAndCompare();
+            return keeps;
+        }
+
+        private void terminateJobs() {
+            for (Message job = next(0); job != null; job = next(0)) {
+                nodes.send(job.reply(), null, "+TERM");
+            }
+            nodes.cluster.run(SECOND);
+        }
+
+        private boolean keepsLaterMessages() {
+            return kept("M")
+                    > nodes.stream("M").machine().features().standby().cut().last();
+        }
+
+        private Map<String, String> promoteAndCompare() {
             calm();
             DeadLetterState letters = nodes.stream("M").machine().consumer("c0").deadLetters();
             assertThat(lastLetterUpTo(letters == null ? 0 : letters.stored()))
@@ -139,16 +191,36 @@ class StandbyModelTest {
                     nodes.stream("M").machine().features().standby().cut().id());
             assertThat(expected).as("the last cut is one that the origin took").isNotNull();
             assertThat(status.gap() + status.missingConsumers()).isZero();
-            boolean keeps = kept("M") > status.lastSequence();
-            Map<String, String> promoted = picture(promote(status));
-            assertThat(promoted.get("messages")).startsWith(expected.get("messages"));
-            expected.forEach((part, value) -> {
-                if (!(keeps && CHANGED_BY_KEPT.contains(part))) {
-                    assertThat(promoted.get(part)).as(part).isEqualTo(value);
-                }
-            });
+            if (keepsLaterMessages()) {
+                assertPromotedWithKept(status, expected);
+            } else {
+                assertThat(picture(promote(status))).containsAllEntriesOf(expected);
+            }
             faults.assertNoDivergence();
             return expected;
+        }
+
+        /** A standby that waits in a cycle also keeps the messages of a later cut. */
+        private void assertPromotedWithKept(StandbyStatus status, Map<String, String> committed) {
+            long last = status.lastSequence();
+            long kept = kept("M");
+            CutHead head = KeptCut.read(
+                            nodes.stream("M").machine().features().standby().dormant(KeptCut.NAME))
+                    .head();
+            Map<String, String> later = cuts.get(head.id());
+            StreamMachine stream = promote(status);
+            Map<String, String> promoted = picture(stream);
+            Map<String, String> expected = TestingPicture.withKept(committed, last, later, head.last(), stream);
+            // Messages of an abandoned cut stay too, and all of them may raise the limit.
+            assertThat(TestingPicture.rows(later.get("messages"), s -> s > last).lines())
+                    .isSubsetOf(promoted.get("messages").lines().toList());
+            promoted.compute("messages", (_, rows) -> TestingPicture.rows(rows, s -> s <= last));
+            expected.compute(
+                    "configuration",
+                    (_, text) -> text.replaceFirst(
+                            "maxMsgs=-?\\d+", "maxMsgs=" + status.promoted().maxMsgs()));
+            assertThat(promoted).containsAllEntriesOf(expected);
+            assertThat(List.of(last + 1, kept)).allMatch(sequence -> TestingPicture.isTtlUnread(stream, sequence));
         }
 
         private long kept(String standby) {
@@ -235,9 +307,15 @@ class StandbyModelTest {
             }
         }
 
+        /** Null when the consumer has no job. */
+        private Message next(int consumer) {
+            Message job = api("CONSUMER.MSG.NEXT.S.c" + consumer, "{'batch':1,'no_wait':true}");
+            return job != null && job.status().isEmpty() && job.reply() != null ? job : null;
+        }
+
         private void work() {
-            Message job = api("CONSUMER.MSG.NEXT.S.c" + random.nextInt(3), "{'batch':1,'no_wait':true}");
-            if (job != null && job.status().isEmpty() && job.reply() != null) {
+            Message job = next(random.nextInt(3));
+            if (job != null) {
                 nodes.send(
                         job.reply(),
                         null,

@@ -176,9 +176,7 @@ record Origin(
             return "";
         }
         String said = " The mirror was waiting for other mirrors and also keeps " + messages(kept)
-                + " from after that state, so a job can be in two streams."
-                + " Of these, only the newest 4,096 or 8 MiB that are not archived keep their message ids and schedules:"
-                + " a retry of another is stored again, and its schedule must be published again.";
+                + " from after that state, so a job can be in two streams.";
         if (mirror.failover().isObject()) {
             return said + " A promotion raises max_msgs or max_bytes if they need the room.";
         }

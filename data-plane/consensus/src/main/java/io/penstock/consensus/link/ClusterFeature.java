@@ -78,8 +78,8 @@ public enum ClusterFeature {
     HEALTH_REPORTS(12),
     /** Origins record their deletions, and standbys record which staged messages a promotion keeps. */
     CUTS_V2(13),
-    /** A promotion reads only the newest of the staged messages that it keeps. */
-    BOUNDED_KEEP(14);
+    /** A standby records the cut whose staged messages a promotion keeps. This replaces the record of version 14. */
+    KEPT_CUTS(15);
 
     private final int version;
 

@@ -207,10 +207,18 @@ final class CutTaker {
         if (consumers.whole()) {
             retryMissingAt = loop.steady() + MISSING_RETRY_NANOS;
         }
-        Runnable commit =
-                () -> takePlaces(round, changed, refused -> commit(round, request, refused, StatePart.split(cut)));
+        Runnable commit = () -> takePlaces(
+                round,
+                changed,
+                refused -> writeParts(round, StatePart.split(cut), last -> commit(round, request, refused, last)));
         handOvers.await(
-                round, urgency, offer.receivers(), changed, consumers.obsolete(machine.consumerTable()), commit);
+                round,
+                urgency,
+                offer.receivers(),
+                changed,
+                consumers.obsolete(machine.consumerTable()),
+                next -> keep(round, request, cut, next),
+                commit);
     }
 
     /** Takes room for the new consumers. One that the account has no room for must not hold up the messages. */
@@ -233,13 +241,29 @@ final class CutTaker {
         all.start();
     }
 
-    private void commit(Round round, CutRequest request, Map<String, String> refused, List<StatePart> parts) {
+    /** Stages all parts but the last, which goes into the record that uses them. */
+    private void writeParts(Round round, List<StatePart> parts, Consumer<StatePart> withLast) {
         StatePart part = parts.getFirst();
-        if (!part.isLast()) {
-            Runnable next = () -> commit(round, request, refused, parts.subList(1, parts.size()));
+        if (part.isLast()) {
+            withLast.accept(part);
+        } else {
+            Runnable next = () -> writeParts(round, parts.subList(1, parts.size()), withLast);
             stream.write(CutRecord.part(stream.id(), part), 0, round.required(next));
+        }
+    }
+
+    private void keep(Round round, CutRequest request, byte[] cut, Runnable next) {
+        if (!stream.group().supports(ClusterFeature.KEPT_CUTS)) {
+            stream.write(CutRecord.keep(stream.id()), 0, round.required(next));
             return;
         }
+        writeParts(round, StatePart.split(cut), last -> {
+            byte[] record = CutRecord.keep(stream.id(), request.cut(), fetch.last(), last);
+            stream.write(record, 0, round.required(next));
+        });
+    }
+
+    private void commit(Round round, CutRequest request, Map<String, String> refused, StatePart part) {
         boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
         byte[] record = CutRecord.commit(stream.id(), v2, request.cut(), fetch.last(), offeredAt, refused, part);
         stream.write(record, 0, round.required(() -> {

@@ -3,7 +3,6 @@ package io.penstock.jetstream.failover;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
-import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.collections.Hashing;
@@ -120,13 +120,18 @@ final class HandOvers {
         }
     }
 
-    /** Runs {@code commit} when the staged cut with these consumers may be committed, or ends the round. */
+    /**
+     * Runs {@code commit} when the staged cut with these consumers may be committed, or ends the round.
+     *
+     * @param keep records that a promotion keeps the staged messages, and then runs its argument
+     */
     void await(
             Round round,
             Urgency urgency,
             List<Receiver> noted,
             List<ConsumerState> changed,
             List<ConsumerState> deleted,
+            Consumer<Runnable> keep,
             Runnable commit) {
         List<ConsumerState> senders = Stream.concat(changed.stream().filter(this::hasHandedOver), deleted.stream())
                 .toList();
@@ -146,8 +151,7 @@ final class HandOvers {
         } else if (urgency == Urgency.STAGE) {
             endStaged(round, cut);
         } else if (stream.group().supports(ClusterFeature.CUTS_V2)) {
-            byte[] keep = CutRecord.keep(stream.id(), stream.group().supports(ClusterFeature.BOUNDED_KEEP));
-            stream.write(keep, 0, round.required(() -> endStaged(round, cut)));
+            keep.accept(() -> endStaged(round, cut));
         } else {
             round.fail(FailoverService.notUpgraded().error().description());
         }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.cut.CutHead;
+import io.penstock.jetstream.state.cut.KeptCut;
 import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.StandbyState;
@@ -46,11 +47,14 @@ public final class CutRecord {
     private static final int RECORD_DELETIONS = 10;
     private static final int RECEIVER = 11;
 
-    // This needs cluster version 14.
+    // Only nodes of cluster version 14 write this.
     private static final int KEEP_BOUNDED = 12;
 
-    /** A promotion is one record, so it reads at most so many kept messages, and no further one beyond so many bytes. */
-    public static final int MAX_ADOPTED_MESSAGES = 4_096;
+    // This needs cluster version 15.
+    private static final int KEEP_CUT = 13;
+
+    /** After {@link #KEEP_BOUNDED}, a promotion reads at most so many kept messages, and no further one beyond so many bytes. */
+    private static final int MAX_ADOPTED_MESSAGES = 4_096;
 
     private static final long MAX_ADOPTED_BYTES = 8 << 20;
 
@@ -77,8 +81,13 @@ public final class CutRecord {
     }
 
     /** Makes a promotion keep the messages that are staged now, because another standby is about to rely on them. */
-    public static byte[] keep(long stream, boolean bounded) {
-        return begin(stream, bounded ? KEEP_BOUNDED : KEEP).toBytes();
+    public static byte[] keep(long stream) {
+        return begin(stream, KEEP).toBytes();
+    }
+
+    /** The same, with the last part of their {@link KeptCut}. The parameters are those of {@link #commit}. */
+    public static byte[] keep(long stream, long base, long last, StatePart part) {
+        return withPart(begin(stream, KEEP_CUT).int64(base).varint(last), part);
     }
 
     /** Makes an origin record its deletions from now on. */
@@ -167,6 +176,7 @@ public final class CutRecord {
             case STOP -> standby.stop(in.text());
             case MESSAGES, MESSAGES_V2 -> result = stage(stream, operation == MESSAGES_V2, in);
             case KEEP -> standby.keep(stream.store().state().lastSequence());
+            case KEEP_CUT -> result = ApplyResult.Status.found(applyKeep(stream, in));
             case KEEP_BOUNDED -> {
                 standby.keep(stream.store().state().lastSequence());
                 standby.putDormant(BOUNDED, new byte[] {1});
@@ -255,9 +265,24 @@ public final class CutRecord {
         return fits;
     }
 
+    /** Reads the cut and the last sequence that a record builds on, and compares them with the standby's. */
+    private static boolean continues(StreamMachine stream, ByteReader in) {
+        return in.int64() == stream.features().standby().cut().id()
+                && in.varint() == stream.store().state().lastSequence();
+    }
+
+    private static boolean applyKeep(StreamMachine stream, ByteReader in) {
+        boolean whole = continues(stream, in) && addPart(stream, in);
+        if (whole) {
+            StandbyState standby = stream.features().standby();
+            standby.keep(stream.store().state().lastSequence());
+            standby.putDormant(KeptCut.NAME, stream.features().parts.take());
+        }
+        return whole;
+    }
+
     private static boolean applyCommit(StreamMachine stream, boolean v2, ByteReader in) {
-        if (in.int64() != stream.features().standby().cut().id()
-                || in.varint() != stream.store().state().lastSequence()) {
+        if (!continues(stream, in)) {
             return false;
         }
         long time = in.varint();
@@ -336,24 +361,41 @@ public final class CutRecord {
             stream.consumerRecords()
                     .resumeCopies(
                             standby.history().messages() > 0 ? standby.cut().first() - 1 : 0, finalCut);
-            wake(stream, standby);
-            adopt(stream, standby.cut().last() + 1, kept);
+            byte[] keptCut = standby.dormant(KeptCut.NAME);
+            if (keptCut != null && kept > standby.cut().last()) {
+                KeptCut cut = KeptCut.read(keptCut);
+                cut.addTo(
+                        standby,
+                        store,
+                        stream.intake().dedupe(),
+                        stream.features().schedules());
+                stream.messages().lastMessageId(cut.lastMessageId());
+                wake(stream, standby);
+                readTtlsLater(stream, standby.cut().last() + 1, kept);
+            } else {
+                wake(stream, standby);
+                adopt(stream, standby.cut().last() + 1, kept);
+            }
         }
         standby.promoted();
         return obeyed;
     }
 
-    /** Notes the ids, TTLs and schedules of staged messages that are kept. Of archived and older ones, only the TTLs are read later. */
+    private static void readTtlsLater(StreamMachine stream, long from, long to) {
+        if (to >= from && stream.config().allowMsgTtl()) {
+            ExpiryIndex expiry = stream.messages().expiry();
+            expiry.unread(expiry.firstUnread() > 0 ? expiry.firstUnread() : from, to);
+        }
+    }
+
+    /** Reads the ids, TTLs and schedules of messages that were kept before cluster version 15. */
     private static void adopt(StreamMachine stream, long from, long to) {
         StreamStore store = stream.store();
         long unread = Math.max(from - 1, Math.min(to, stream.archive().lastSequence()));
         if (stream.features().standby().dormant(BOUNDED) != null) {
             unread = beforeNewest(store, unread, to);
         }
-        if (unread >= from && stream.config().allowMsgTtl()) {
-            ExpiryIndex expiry = stream.messages().expiry();
-            expiry.unread(expiry.firstUnread() > 0 ? expiry.firstUnread() : from, unread);
-        }
+        readTtlsLater(stream, from, unread);
         for (long s = store.nextSequence(SubjectFilter.ALL, unread + 1);
                 s != 0;
                 s = store.nextSequence(SubjectFilter.ALL, s + 1)) {

@@ -17,6 +17,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** All that a promoted stream must share with its origin, part by part. It uses none of the code of cuts. */
 public final class TestingPicture {
@@ -43,7 +46,7 @@ public final class TestingPicture {
                         .toString());
         parts.put("messages", messages(stream, withContents));
         parts.put("last id", stream.messages().lastMessageId());
-        parts.put("ids", hex(stream.intake().dedupe().freeze()).replaceFirst("^00$", ""));
+        parts.put("ids", ids(stream));
         parts.put("ends of life", ends(stream));
         parts.put("consumers", consumers(stream));
         for (StateKind kind : StateKind.values()) {
@@ -55,7 +58,71 @@ public final class TestingPicture {
                                 : "");
             }
         }
+        parts.put(StateKind.SCHEDULES.name(), schedules(stream));
         return parts;
+    }
+
+    /**
+     * What a promoted standby must be that has kept the messages of a later cut.
+     *
+     * @param last the last sequence of the committed cut
+     * @param laterLast that of the later one
+     */
+    public static Map<String, String> withKept(
+            Map<String, String> committed,
+            long last,
+            Map<String, String> later,
+            long laterLast,
+            StreamMachine promoted) {
+        StreamStore store = promoted.store();
+        LongPredicate kept = sequence -> sequence > last && store.storedSize(sequence) > 0;
+        Map<String, String> parts = new TreeMap<>(committed);
+        parts.put("last id", later.get("last id"));
+        parts.put("ids", committed.get("ids") + rows(later.get("ids"), kept));
+        parts.put(
+                "SCHEDULES",
+                rows(
+                                committed.get("SCHEDULES"),
+                                sequence -> promoted.messages().lastOn(store.subjectOf(sequence)) == sequence)
+                        + rows(later.get("SCHEDULES"), kept));
+        if (LongStream.rangeClosed(last + 1, laterLast).allMatch(kept)) {
+            List.of("PRODUCERS", "POSITIONS").forEach(part -> parts.put(part, later.get(part)));
+        }
+        return parts;
+    }
+
+    public static boolean isTtlUnread(StreamMachine stream, long sequence) {
+        return stream.messages().expiry().isUnread(sequence);
+    }
+
+    /** Selects from a part whose lines begin with a sequence. */
+    public static String rows(String part, LongPredicate sequences) {
+        return part.lines()
+                .filter(row -> sequences.test(Long.parseLong(row.substring(0, row.indexOf(' ')))))
+                .map(row -> row + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String ids(StreamMachine stream) {
+        ByteReader in = new ByteReader(
+                HexFormat.of().parseHex(hex(stream.intake().dedupe().freeze())));
+        StringBuilder text = new StringBuilder();
+        for (long left = in.varint(), time = 0; left > 0; left--) {
+            String id = in.text();
+            long sequence = in.varint();
+            time += in.varint();
+            text.append(sequence + " " + id + " " + time + "\n");
+        }
+        return text.toString();
+    }
+
+    private static String schedules(StreamMachine stream) {
+        StringBuilder text = new StringBuilder();
+        stream.features().schedules().forEachFrom(0, (sequence, due) -> {
+            text.append(sequence + " " + due + "\n");
+            return true;
+        });
+        return text.toString();
     }
 
     private static String hex(Consumer<ByteWriter> frozen) {
@@ -70,16 +137,12 @@ public final class TestingPicture {
         for (long s = store.nextSequence(SubjectFilter.ALL, 1);
                 s != 0;
                 s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
-            text.append(List.of(
-                    s,
-                    store.timestampOf(s),
-                    store.subjectOf(s),
-                    store.storedSize(s),
-                    stream.messages().expiry().isEndless(s)));
+            text.append(s + " " + List.of(store.timestampOf(s), store.subjectOf(s), store.storedSize(s)));
             if (withContents) {
                 StoredMessage message = store.load(s);
                 text.append(List.of(Arrays.hashCode(message.headers()), Arrays.hashCode(message.payload())));
             }
+            text.append('\n');
         }
         return text.toString();
     }
@@ -91,6 +154,12 @@ public final class TestingPicture {
         StringBuilder text = new StringBuilder();
         while (index.next() != Long.MAX_VALUE) {
             text.append(List.of(index.next(), index.poll(Long.MAX_VALUE)));
+        }
+        StreamStore store = stream.store();
+        for (long s = store.nextSequence(SubjectFilter.ALL, 1);
+                s != 0;
+                s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
+            text.append(stream.messages().expiry().isEndless(s) ? List.of("never", s) : "");
         }
         return text.toString();
     }

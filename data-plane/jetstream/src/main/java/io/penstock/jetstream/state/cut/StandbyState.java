@@ -116,7 +116,9 @@ public final class StandbyState implements OptionalState {
         return number(KEPT);
     }
 
+    /** Also forgets the {@link KeptCut} of the earlier sequence. */
     public void keep(long sequence) {
+        putDormant(KeptCut.NAME, new byte[0]);
         putDormant(KEPT, new ByteWriter(10).varint(sequence).toBytes());
     }
 

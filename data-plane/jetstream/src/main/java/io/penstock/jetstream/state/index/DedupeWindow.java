@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Message ids seen within a window of time, with the sequence each was stored at. Ids outlive their messages: purging
@@ -198,6 +199,16 @@ public final class DedupeWindow {
             long sequence = in.varint();
             at += in.varint();
             add(id, sequence, at);
+        }
+    }
+
+    /** Adds the ids of some sequences to a window that has only earlier ones. */
+    public void copyTo(DedupeWindow target, LongPredicate sequences) {
+        for (long number = head; number < tail; number++) {
+            Seen seen = seen(chunks, base, number);
+            if (sequences.test(seen.sequence)) {
+                target.add(seen.id, seen.sequence, seen.at);
+            }
         }
     }
 
