@@ -77,9 +77,13 @@ test('rollout: of the services', async ({ browser }) => {
   await ensureInstalled();
   const before = (await settled()).filter((pod) => component(pod) !== 'broker');
   const load = await Load.during(await apiTenant(browser, 'ada'), 'SERVICES', async () => {
-    await shell(manual('Node maintenance', 'rollout restart'));
+    await shell('kubectl -n penstock rollout restart deployment');
     await settled();
   });
+  for (const service of ['account-service', 'billing', 'control-plane']) {
+    const log = kubectl(['logs', `deployment/penstock-${service}`]);
+    expect.soft(log.match(/Warmed up|Skipped the rest of ApiWarmUp.*/g), service).toEqual(['Warmed up']);
+  }
   expectUnnoticed(load);
   for (const pod of before) expect.soft(exitCodeOf(pod), `the exit code of ${pod.metadata.name}`).toBe(0);
 });
@@ -100,7 +104,6 @@ test("drain: of the stream leader's Node", async ({ browser }) => {
     expect((await pods()).filter((pod) => pod.spec.nodeName === NODE)).toEqual([]);
     await load.goesOn();
     await shell(manual('Node maintenance', 'kubectl uncordon'), { NODE });
-    await shell(manual('Node maintenance', 'rollout restart'));
     await settled();
   });
   expectUnnoticed(seen);

@@ -19,7 +19,7 @@ import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 @Startup
 @ApplicationScoped
 class StatementFilter {
-    private static final String SECRET_KEY = "penstock.statement.secret";
+    static final String SECRET_KEY = "penstock.statement.secret";
     private static final Duration MAX_AGE = Duration.ofSeconds(60);
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 

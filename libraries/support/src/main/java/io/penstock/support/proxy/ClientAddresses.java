@@ -1,5 +1,6 @@
 package io.penstock.support.proxy;
 
+import io.penstock.support.warmup.SelfRequests;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
@@ -27,8 +28,10 @@ public class ClientAddresses {
     private final Balancers balancers;
     private final boolean proxyProtocol;
     private final boolean forwarding;
+    private final SelfRequests self;
 
-    ClientAddresses(Config config) {
+    ClientAddresses(Config config, SelfRequests self) {
+        this.self = self;
         balancers = Balancers.of(
                 config.getOptionalValues(Balancers.KEY, String.class).orElse(List.of()));
         proxyProtocol = flag(config, PROXY_PROTOCOL, false);
@@ -56,11 +59,11 @@ public class ClientAddresses {
 
     private void admit(RoutingContext routing) {
         // The connection reports the header's address; only its channel knows the real peer.
-        InetAddress peer = routing.request().connection() instanceof ConnectionBase connection
+        InetSocketAddress peer = routing.request().connection() instanceof ConnectionBase connection
                         && connection.channel().remoteAddress() instanceof InetSocketAddress socket
-                ? socket.getAddress()
+                ? socket
                 : null;
-        if (peer != null && balancers.contains(peer)) {
+        if (peer != null && (balancers.contains(peer.getAddress()) || self.isClient(peer))) {
             routing.next();
         } else {
             LOG.debugf("a PROXY header from %s is refused: it is not in %s", peer, Balancers.KEY);
