@@ -277,6 +277,8 @@ public final class CutRecord {
             StandbyState standby = stream.features().standby();
             standby.keep(stream.store().state().lastSequence());
             standby.putDormant(KeptCut.NAME, stream.features().parts.take());
+            // The leader counts the stream's memory again.
+            stream.listener().skipped(stream.store().state().lastSequence());
         }
         return whole;
     }

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.storage.StreamStore;
+import io.penstock.storage.SubjectState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import java.util.function.LongPredicate;
 /**
  * A staged cut whose messages a promotion keeps. It gives them their ids and schedules, so the promotion reads no message.
  *
- * <p>A message that the origin had removed before this cut may have gone to a stream whose standby lacks it. Nothing is
- * taken over that would stop such a message from being stored or fired again.
+ * <p>A message that the origin had removed before this cut may have gone to a stream whose standby lacks it. No id,
+ * producer or source position is taken over that would stop such a message from being stored again.
  */
 public record KeptCut(
         CutHead head, String lastMessageId, DedupeWindow ids, ScheduleIndex schedules, Map<String, byte[]> dormant) {
@@ -50,12 +51,9 @@ public record KeptCut(
         ids.copyTo(ownIds, kept);
         // A kept message replaces the schedule on its subject.
         ownSchedules.removeGone(
-                0,
-                last,
-                sequence -> store.storedSize(sequence) > 0
-                        && store.subject(store.subjectOf(sequence)).lastSequence() <= last);
+                0, last, sequence -> store.storedSize(sequence) > 0 && lastOnSubject(store, sequence) <= last);
         schedules.forEachFrom(last + 1, (sequence, due) -> {
-            if (kept.test(sequence)) {
+            if (kept.test(sequence) && standby.config().allowMsgSchedules()) {
                 ownSchedules.put(sequence, due);
             }
             return true;
@@ -67,5 +65,11 @@ public record KeptCut(
                 }
             }
         }
+    }
+
+    /** 0 when damage hides the subject. */
+    private static long lastOnSubject(StreamStore store, long sequence) {
+        SubjectState held = store.subject(store.subjectOf(sequence));
+        return held == null ? 0 : held.lastSequence();
     }
 }
