@@ -212,6 +212,29 @@ class MoveOrderTest {
     }
 
     @Test
+    void aNewLeaderStoresWhatTheEarlierOneHeldBehindForwardedPublishes() {
+        withReply = false;
+        moveUnderLoad("", SECOND / 10);
+        long imported =
+                nodes.nodes.get("n2").stream("S").machine().store().state().lastSequence();
+        publishUntil(() ->
+                nodes.nodes.get("n2").stream("S").machine().store().state().lastSequence() > imported);
+        // The target refuses a question about another stream, and the source asks again.
+        nodes.questions.rewrite = request -> PeerQuestion.decode(request).kind() == PeerQuestion.Kind.PASS_ON
+                ? PeerQuestion.Kind.PASS_ON.encode(OTHER, Integer.MAX_VALUE, 0)
+                : request;
+        publish();
+        publish();
+        nodes.cluster.run(SECOND / 10);
+        assertThat(nodes.nodes.get("n2").stream("S").waiting()).isPositive();
+        nodes.moveOther("n3");
+        nodes.questions.rewrite = request -> request;
+        nodes.cluster.run(8 * SECOND);
+
+        assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
+    }
+
+    @Test
     void theTargetsNextLeaderStoresNothingTwiceOrOutOfOrder() {
         moveUnderLoad("", 3 * SECOND);
         nodes.moveOther("n3");

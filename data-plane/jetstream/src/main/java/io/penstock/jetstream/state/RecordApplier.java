@@ -104,7 +104,9 @@ public final class RecordApplier {
 
     /** The records that have nothing to report. */
     private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
-        boolean movesIn = stream.phase() == Phase.IMPORTING && stream.generation() != 0;
+        if (stream.phase() == Phase.IMPORTING && stream.generation() != 0) {
+            stream.movedInAt = now;
+        }
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
             case SCHEMAS -> {
@@ -118,12 +120,11 @@ public final class RecordApplier {
             case IMPORT_PART -> StreamCopy.takePart(stream, StatePart.decode(in));
             case IMPORT_END -> StreamCopy.takeRest(stream, in);
             case FENCE -> stream.fence(in.varint());
-            case UNFENCE -> stream.unfence(in.varint());
+            case UNFENCE -> {
+                stream.movedInAt = 0;
+                stream.unfence(in.varint());
+            }
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
-        }
-        if (movesIn) {
-            stream.movedInAt = now;
-            stream.movedInSequence = stream.store().state().lastSequence();
         }
     }
 

@@ -73,10 +73,8 @@ public final class StreamMachine implements Checkpointed {
     private StreamPlacement placement = StreamPlacement.ALONE;
     private String failure;
 
-    /** The time of the last record that brought state from another group, or 0. It is not saved. */
+    /** The time of the last record that brought state from another group, or 0 after an {@code UNFENCE}. It is not saved. */
     long movedInAt;
-
-    long movedInSequence;
 
     /** Set by the checkpointer when a write failed: what was frozen is not on disk. */
     private volatile boolean checkpointFailed;
@@ -309,9 +307,8 @@ public final class StreamMachine implements Checkpointed {
         messages.events().phaseChanged();
     }
 
-    /** Whether the stream came from another group at this time or later, and has stored nothing since. */
-    public boolean isUnusedSinceMove(long time) {
-        return movedInAt != 0 && movedInAt >= time && store().state().lastSequence() == movedInSequence;
+    public boolean movedInSince(long time) {
+        return movedInAt != 0 && movedInAt >= time;
     }
 
     /** Takes no more changes, because of this version of the metadata. */

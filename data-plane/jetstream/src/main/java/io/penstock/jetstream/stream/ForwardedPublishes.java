@@ -25,7 +25,8 @@ import java.util.zip.CRC32C;
  * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
  * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
  * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
- * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss.
+ * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss, unless it is
+ * {@link #untracked} and may be a duplicate.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
@@ -58,6 +59,7 @@ public final class ForwardedPublishes {
     }
 
     private final GroupLoop loop;
+    private final Runnable overtaking;
     private final Runnable over;
 
     /** How many more came straight (above zero) or were passed on (below) of what is equal. */
@@ -89,9 +91,11 @@ public final class ForwardedPublishes {
 
     /**
      * @param untracked whether this leader or an earlier one may already have taken a direct publish
+     * @param overtaking runs before a direct publish goes ahead whose forwarded copy has not come
      * @param over runs when nothing is to be told apart any more
      */
-    ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable over) {
+    ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable overtaking, Runnable over) {
+        this.overtaking = overtaking;
         this.untracked = untracked;
         this.overtaken = untracked;
         this.regional = regional;
@@ -124,6 +128,9 @@ public final class ForwardedPublishes {
         if (holding()) {
             holdTimeout.cancel();
             holdTimeout = null;
+            if (!heldByMark.isEmpty()) {
+                overtaking.run();
+            }
             heldByMark.clear();
             overtaken |= !sourceCaughtUp && !held.isEmpty();
             runReady();
@@ -173,8 +180,12 @@ public final class ForwardedPublishes {
             command.drop();
             return Progress.DONE;
         }
+        if (!holding()) {
+            overtaking.run();
+            return Progress.PASS;
+        }
         // The source forwards all of an atomic batch but its first message, which must be here before the others.
-        if (!holding() || (command.batch() != null && command.batch().sequence() <= 1)) {
+        if (command.batch() != null && command.batch().sequence() <= 1) {
             return Progress.PASS;
         }
         held.add(command);

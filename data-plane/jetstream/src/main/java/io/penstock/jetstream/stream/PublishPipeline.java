@@ -10,6 +10,7 @@ import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
@@ -53,6 +54,7 @@ final class PublishPipeline {
     private ForwardedPublishes arrival;
 
     private boolean tookDirectPublish;
+    private boolean overtakingLogged;
 
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
@@ -77,7 +79,7 @@ final class PublishPipeline {
             schemasChanged();
         }
         // The source of a move may still forward to a leader that did not import the stream.
-        if (isUnusedSinceMove()) {
+        if (expectsEveryCopy()) {
             arrived(false);
         }
     }
@@ -334,17 +336,26 @@ final class PublishPipeline {
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
-            boolean untracked = tookDirectPublish || !(imported || isUnusedSinceMove());
+            boolean untracked = tookDirectPublish || !(imported || expectsEveryCopy());
             arrival = new ForwardedPublishes(
-                    loop, writer.account().loopContext().regional(), untracked, this::endArrival);
+                    loop, writer.account().loopContext().regional(), untracked, this::logOvertaking, this::endArrival);
         }
         if (imported) {
             arrival.hold();
         }
     }
 
-    private boolean isUnusedSinceMove() {
-        return writer.machine().isUnusedSinceMove(loop.now() - ForwardedPublishes.LONGEST);
+    /** Tells later leaders that a forwarded publish may be stored already. */
+    private void logOvertaking() {
+        if (!overtakingLogged && writer.group().replicated() && writer.group().writable()) {
+            overtakingLogged = true;
+            writer.group().propose(RecordType.UNFENCE, writer.machine().id(), new byte[] {0}, Waiter.NOBODY);
+        }
+    }
+
+    /** Whether the stream has just moved here, and no leader has stored a publish before its forwarded copy came. */
+    private boolean expectsEveryCopy() {
+        return writer.machine().movedInSince(loop.now() - ForwardedPublishes.LONGEST);
     }
 
     boolean awaitsForwarded() {
