@@ -234,6 +234,16 @@ class MoveOrderTest {
         assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void aNewLeaderFailsWhatWasOvertakenUnderTheEarlierOne(String region) {
+        moveUnderLoad(region, 7 * SECOND);
+        publishForASecond();
+        nodes.cluster.run(3 * SECOND);
+        nodes.moveOther("n3");
+        assertSomeFailAndTheRestIsInOrder();
+    }
+
     @Test
     void theTargetsNextLeaderStoresNothingTwiceOrOutOfOrder() {
         moveUnderLoad("", 3 * SECOND);

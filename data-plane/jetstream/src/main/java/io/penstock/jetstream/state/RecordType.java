@@ -49,7 +49,7 @@ public enum RecordType {
     FENCE(15),
     /**
      * A stream stays after all. Body: version of the metadata that says so. Version 0 lifts no fence, also on older nodes.
-     * The target of a move writes it before a publish whose forwarded copy may still come.
+     * The target of a move writes it before a direct publish that goes ahead of forwarded ones.
      */
     UNFENCE(16),
     /** Replicas compare: each notes what its streams come to. Body: first stream id, how many streams. */

@@ -91,7 +91,7 @@ public final class ForwardedPublishes {
 
     /**
      * @param untracked whether this leader or an earlier one may already have taken a direct publish
-     * @param overtaking runs before a direct publish goes ahead whose forwarded copy has not come
+     * @param overtaking runs before a direct publish goes ahead of what the source may still forward
      * @param over runs when nothing is to be told apart any more
      */
     ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable overtaking, Runnable over) {
@@ -128,11 +128,11 @@ public final class ForwardedPublishes {
         if (holding()) {
             holdTimeout.cancel();
             holdTimeout = null;
-            if (!heldByMark.isEmpty()) {
+            overtaken |= !sourceCaughtUp && !held.isEmpty();
+            if (overtaken || !heldByMark.isEmpty()) {
                 overtaking.run();
             }
             heldByMark.clear();
-            overtaken |= !sourceCaughtUp && !held.isEmpty();
             runReady();
             released.complete(null);
         }
@@ -172,6 +172,8 @@ public final class ForwardedPublishes {
         if (regional || command.numbered() != null) {
             if (holding()) {
                 held.add(command);
+            } else if (overtaken) {
+                overtaking.run();
             }
             return holding() ? Progress.WAIT : Progress.PASS;
         }

@@ -345,15 +345,18 @@ final class PublishPipeline {
         }
     }
 
-    /** Tells later leaders that a forwarded publish may be stored already. */
+    /** Tells later leaders that a forwarded publish may be a duplicate or out of order. */
     private void logOvertaking() {
-        if (!overtakingLogged && writer.group().replicated() && writer.group().writable()) {
+        if (!overtakingLogged
+                && !closed
+                && writer.group().replicated()
+                && writer.group().writable()) {
             overtakingLogged = true;
             writer.group().propose(RecordType.UNFENCE, writer.machine().id(), new byte[] {0}, Waiter.NOBODY);
         }
     }
 
-    /** Whether the stream has just moved here, and no leader has stored a publish before its forwarded copy came. */
+    /** Whether the stream has just moved here, and no leader has stored a publish ahead of forwarded ones. */
     private boolean expectsEveryCopy() {
         return writer.machine().movedInSince(loop.now() - ForwardedPublishes.LONGEST);
     }
