@@ -3,6 +3,7 @@
 
 run_bench() {
   if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
+  if [ "${1:-}" = release ]; then shift; bench_release "$@"; return; fi
   if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
@@ -41,7 +42,20 @@ run_bench() {
     set -- "$@" --kafka "$KAFKA_LIB"
   fi
   exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx512m -XX:TieredStopAtLevel="$tier" -cp "$classes" io.penstock.benchmarks.Main "$@" \
-    --ours "$SERVER_DIST/nats-server" --reference "$TOOL_BIN/nats-server" --nats "$TOOL_BIN/nats"
+    --ours "$SERVER_DIST/nats-server" --reference "${BENCH_REFERENCE:-$TOOL_BIN/nats-server}" --nats "$TOOL_BIN/nats"
+}
+
+# The main shapes, with the last release as the reference.
+bench_release() {
+  case ${1:-} in -h | --help) say "usage: ./penstock bench release [--scale FACTOR]"; return ;; esac
+  . "$ROOT/tests/deploy/upgrade.sh"
+  build_server
+  build_release "$PREVIOUS_RELEASE" data-plane/server
+  BENCH_REFERENCE=$(release_server "$PREVIOUS_RELEASE")
+  # That build has no start-up caches.
+  export PENSTOCK_AOT=off
+  (run_bench shapes --only pubsub-128,pubsub-1k,request-reply --warm-ups 1 --rounds 3 "$@")
+  (run_bench distance --release --only one,follower,eight,pipelined,large,mirror --warm-ups 2 --rounds 3 "$@")
 }
 
 # The monthly run and the usage intake of the packaged billing service. 10,000 accounts need about 4 GiB in /tmp.

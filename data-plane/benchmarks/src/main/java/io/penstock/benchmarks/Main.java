@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             LargeStreamCommand.class,
             ArchiveCommand.class,
             ClusterCommand.class,
+            DistanceCommand.class,
             CatchUpCommand.class,
             EdgeCommand.class,
             MqttCommand.class,

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** One node alone, or several in as many zones, made by configuration files. */
 public final class Cluster implements AutoCloseable {
@@ -19,6 +20,11 @@ public final class Cluster implements AutoCloseable {
 
     private final Path folder;
     private final List<Node> nodes = new ArrayList<>();
+
+    /** Writes the configuration of one node. */
+    interface Layout {
+        Node configure(Path folder, int index) throws IOException;
+    }
 
     private Cluster(Path folder) {
         this.folder = folder;
@@ -31,21 +37,25 @@ public final class Cluster implements AutoCloseable {
 
     public static Cluster start(Path executable, int size, Node.Settings settings)
             throws IOException, InterruptedException {
+        List<Integer> routes = Stream.generate(() -> freePort()).limit(size).toList();
+        return start(size, (folder, index) -> {
+            Node node = new Node(executable, folder, "n" + (index + 1), settings);
+            if (size == 1) {
+                node.configureAlone();
+            } else {
+                node.configure(routes.get(index), routes);
+            }
+            return node;
+        });
+    }
+
+    static Cluster start(int size, Layout layout) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(Files.createTempDirectory("penstock-bench-"));
         // Who interrupts a measurement leaves nothing behind.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
         try {
-            List<Integer> routes = new ArrayList<>();
-            while (routes.size() < size) {
-                routes.add(freePort());
-            }
-            for (int i = 0; i < routes.size(); i++) {
-                Node node = new Node(executable, cluster.folder, "n" + (i + 1), settings);
-                if (size == 1) {
-                    node.configureAlone();
-                } else {
-                    node.configure(routes.get(i), routes);
-                }
+            for (int i = 0; i < size; i++) {
+                Node node = layout.configure(cluster.folder, i);
                 cluster.nodes.add(node);
                 node.start();
             }

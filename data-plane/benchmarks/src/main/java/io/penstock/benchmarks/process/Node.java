@@ -46,6 +46,11 @@ public final class Node {
 
     /** Writes the file that makes it part of a cluster. */
     public void configure(int route, List<Integer> routes) throws IOException {
+        configure(route, routes, "");
+    }
+
+    /** @param cluster goes into the cluster block */
+    void configure(int route, List<Integer> routes, String cluster) throws IOException {
         String addresses =
                 routes.stream().map(r -> "\"nats-route://127.0.0.1:" + r + '"').collect(Collectors.joining(", "));
         Files.writeString(folder.resolve(name + ".conf"), """
@@ -55,10 +60,11 @@ public final class Node {
                 http: "127.0.0.1:%3$d"
                 jetstream { store_dir: "%4$s", unique_tag: "az:"
                   %5$s }
-                cluster { name: bench, listen: "127.0.0.1:%6$d", routes: [%7$s] }
+                cluster { name: bench, listen: "127.0.0.1:%6$d", routes: [%7$s]
+                  %9$s }
                 %8$s
                 """.formatted(
-                        name, port, monitor, store(), settings.jetStream(), route, addresses, configuration()));
+                name, port, monitor, store(), settings.jetStream(), route, addresses, configuration(), cluster));
     }
 
     /** Writes the file of a node that is alone. */

@@ -7,6 +7,7 @@ import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.Latencies;
 import io.penstock.benchmarks.client.RequestLoad;
+import io.penstock.benchmarks.process.DelayedLink;
 import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ public final class StandbyRun implements AutoCloseable {
 
     private final class Region {
         private final String name;
-        private final DelayedLink link = new DelayedLink(freePort());
+        private final DelayedLink link = new DelayedLink(freePort(), DelayedLink.BETWEEN_REGIONS);
         private ServerProcess server;
         private ApiConnection connection;
         private Api api;

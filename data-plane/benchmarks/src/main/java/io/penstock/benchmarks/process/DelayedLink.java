@@ -1,40 +1,50 @@
-package io.penstock.benchmarks.standby;
+package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** A TCP relay to a local port that delays each direction by 35 ms, and counts the bytes. */
-final class DelayedLink implements AutoCloseable {
-    private static final long DELAY_NANOS = 35_000_000L;
+/** A TCP relay to a local port that delays each direction by half a round trip, and counts the bytes. */
+public final class DelayedLink implements AutoCloseable {
+    public static final Duration BETWEEN_ZONES = Duration.ofMillis(2);
+    public static final Duration BETWEEN_REGIONS = Duration.ofMillis(70);
+
     private static final int MAX_CHUNKS = 1_024;
 
     private record Chunk(long due, byte[] bytes) {}
 
-    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener;
+    private final long delayNanos;
     private final AtomicLong carried = new AtomicLong();
     private final int target;
 
-    DelayedLink(int target) throws IOException {
-        this.target = target;
-        Thread.startVirtualThread(this::accept);
+    public DelayedLink(int target, Duration roundTrip) throws IOException {
+        this(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()), target, roundTrip);
     }
 
-    int port() {
+    DelayedLink(ServerSocket listener, int target, Duration roundTrip) {
+        this.listener = listener;
+        this.delayNanos = roundTrip.toNanos() / 2;
+        this.target = target;
+        Thread.ofPlatform().daemon().start(this::accept);
+    }
+
+    public int port() {
         return listener.getLocalPort();
     }
 
-    int target() {
+    public int target() {
         return target;
     }
 
-    long carried() {
+    public long carried() {
         return carried.get();
     }
 
@@ -61,13 +71,13 @@ final class DelayedLink implements AutoCloseable {
     private void relay(Socket from, Socket to) throws IOException {
         to.setTcpNoDelay(true);
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(MAX_CHUNKS);
-        Thread writer = Thread.startVirtualThread(() -> write(queue, to));
-        Thread.startVirtualThread(() -> {
+        Thread writer = Thread.ofPlatform().daemon().start(() -> write(queue, to));
+        Thread.ofPlatform().daemon().start(() -> {
             byte[] buffer = new byte[65_536];
             try (from) {
                 for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
                     carried.addAndGet(count);
-                    queue.put(new Chunk(System.nanoTime() + DELAY_NANOS, Arrays.copyOf(buffer, count)));
+                    queue.put(new Chunk(System.nanoTime() + delayNanos, Arrays.copyOf(buffer, count)));
                 }
             } catch (IOException | InterruptedException _) {
                 // Either side has gone, and the other follows.
