@@ -6,6 +6,9 @@ import java.util.function.BooleanSupplier;
 /**
  * When a leader with nothing on its way tells its followers what is committed. The next append tells it anyway, so a
  * group at work waits a moment for that one; a group that was quiet tells at once, for whoever reads from a follower.
+ *
+ * <p>With distance, a publisher that waits for each answer makes the group look quiet. Once proposals have kept following
+ * commits within a round trip, the leader waits that long.
  */
 final class IdleCommitTimer {
     /** How long the next append is waited for. */
@@ -14,6 +17,11 @@ final class IdleCommitTimer {
     /** After a commit so long ago the next one is not expected soon. */
     private static final long QUIET_NANOS = 3_000_000;
 
+    private static final long MAX_PATIENCE_NANOS = 5_000_000;
+
+    /** So many prompt proposals make the leader wait, and as many make up for one wait in vain. */
+    private static final int STREAK = 32;
+
     private final GroupLoop loop;
     private final BooleanSupplier idleLeader;
     private final Runnable tell;
@@ -21,7 +29,15 @@ final class IdleCommitTimer {
     /** When something was committed with nothing behind it; owned by the loop. */
     private long lastCommit = -QUIET_NANOS;
 
-    /** Written by the loop. */
+    /** Owned by the loop, as the next two. */
+    private long lastProposal = -QUIET_NANOS;
+
+    private long roundTripNanos;
+    private int promptProposals;
+
+    /** Written by the loop, as {@link #planned}. */
+    private volatile boolean steady;
+
     private volatile boolean planned;
 
     /**
@@ -34,31 +50,52 @@ final class IdleCommitTimer {
         this.tell = tell;
     }
 
+    /** An entry was proposed; on the loop. */
+    void proposed() {
+        long now = loop.steady();
+        if (lastProposal < lastCommit) {
+            count(now - lastCommit < roundTripNanos ? 1 : -STREAK);
+        }
+        lastProposal = now;
+    }
+
+    private void count(int change) {
+        promptProposals = Math.clamp((long) promptProposals + change, 0, 4 * STREAK);
+        steady = promptProposals >= STREAK;
+    }
+
     /** Something was committed, and nothing is on its way; on the loop. */
     void committed() {
         long now = loop.steady();
         boolean quiet = now - lastCommit >= QUIET_NANOS;
         lastCommit = now;
+        roundTripNanos = Math.clamp(now - lastProposal, PATIENCE_NANOS, MAX_PATIENCE_NANOS);
         if (planned) {
             return;
         }
-        if (quiet) {
+        if (quiet && !steady) {
             tell.run();
         } else {
             planned = true;
-            var _ = loop.schedule(PATIENCE_NANOS, this::onTime);
+            var _ = loop.schedule(steady ? roundTripNanos : PATIENCE_NANOS, this::onTime);
         }
     }
 
     private void onTime() {
+        long left = lastCommit + roundTripNanos - loop.steady();
+        if (steady && left > 0) {
+            var _ = loop.schedule(left, this::onTime);
+            return;
+        }
         planned = false;
         if (idleLeader.getAsBoolean()) {
+            steady = false;
             tell.run();
         }
     }
 
     /** Whether a follower that has caught up this moment must be told apart: nobody else is about to. Any thread. */
     boolean wanted() {
-        return !planned && idleLeader.getAsBoolean();
+        return !planned && !steady && idleLeader.getAsBoolean();
     }
 }

@@ -126,6 +126,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         Proposal proposal = new Proposal(data, length, attachment, this);
         pendingBytes(length);
         unsettled++;
+        replication.proposed();
         if (role != Role.LEADER || closing) {
             refuse(proposal);
         } else if (transfer.active()) {

@@ -51,6 +51,11 @@ final class Replication {
         notice.committed();
     }
 
+    /** On the group's loop. */
+    void proposed() {
+        notice.proposed();
+    }
+
     private void tellCommitted() {
         long committed = engine.committedIndex();
         Members present = state.members();

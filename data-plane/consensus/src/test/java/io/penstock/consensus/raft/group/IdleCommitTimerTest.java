@@ -50,6 +50,37 @@ class IdleCommitTimerTest {
         assertThat(notice.wanted()).isTrue();
     }
 
+    /** Each entry takes 4 ms to commit. */
+    private void publishOneAtATime(int count, long pauseNanos) {
+        for (int i = 0; i < count; i++) {
+            idle = false;
+            notice.proposed();
+            loop.advance(4 * MILLI);
+            idle = true;
+            notice.committed();
+            loop.advance(pauseNanos);
+        }
+    }
+
+    @Test
+    void leavesCommitsToTheNextAppendOfADistantPublisherUntilItStops() {
+        publishOneAtATime(40, 3 * MILLI);
+        told = 0;
+        publishOneAtATime(100, 3 * MILLI);
+        assertThat(told).isZero();
+        assertThat(notice.wanted()).isFalse();
+        loop.advance(2 * MILLI);
+        assertThat(told).isOne();
+        assertThat(notice.wanted()).isTrue();
+    }
+
+    @Test
+    void tellsAtOnceWhenProposalsAreMoreThanARoundTripApart() {
+        publishOneAtATime(100, 6 * MILLI);
+        publishOneAtATime(1, 0);
+        assertThat(told).isEqualTo(101);
+    }
+
     @Test
     void keepsSilentOnceItLeadsNoMore() {
         notice.committed();
