@@ -45,6 +45,9 @@ final class TestingGateways {
     /** Whether streams store dead letters without their senders hearing of it. */
     boolean unconfirmedLetters;
 
+    /** Counts down the messages of a megabyte or more between regions; the one that reaches 0 is lost. */
+    int largeUntilLoss;
+
     /** Delays each message by its size. */
     long nanosPerByte;
 
@@ -164,6 +167,7 @@ final class TestingGateways {
                     sub.handler.onMessage(message);
                 } else if (!silent.contains(region)
                         && !silent.contains(sub.region)
+                        && (payload.length < 1 << 20 || --largeUntilLoss != 0)
                         && !(systemSilent && account.equals("SYS"))) {
                     carriedBytes += account.equals("A") ? payload.length : 0;
                     loop.schedule(LATENCY + nanosPerByte * payload.length, () -> {

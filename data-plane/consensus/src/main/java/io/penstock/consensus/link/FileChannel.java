@@ -1,5 +1,6 @@
 package io.penstock.consensus.link;
 
+import io.penstock.consensus.SendWindow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,13 +24,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Files over the links: a file is opened by name, then read in chunks by the number it got, one chunk asked for ahead.
  *
- * <p>Request: a zero byte and the name opens, a one and the number goes on. Answer: state byte (0 there is more, 1 that
+ * <p>Request: a zero byte and the name opens, a one, the number and the chunk's size goes on. Older nodes neither
+ * send nor read the size. Answer: state byte (0 there is more, 1 that
  * was all, 2 no such file, 3 failed), number, bytes.
  */
 final class FileChannel {
     private static final Logger LOG = LoggerFactory.getLogger(FileChannel.class);
     private static final String PREFIX = "file ";
     private static final int CHUNK_BYTES = 512 << 10;
+    private static final int MAX_CHUNK_BYTES = 2 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long IDLE_NANOS = 60_000_000_000L;
     private static final byte MORE = 0;
@@ -98,14 +101,17 @@ final class FileChannel {
         byte[] asked = request.payload();
         try {
             long number;
+            int bytes = CHUNK_BYTES;
             if (asked[0] == 0) {
                 String name = new String(asked, 1, asked.length - 1, StandardCharsets.UTF_8);
                 number = numbers.incrementAndGet();
                 opened.put(number, new Opened(request.peer(), files.open(request.peer(), name)));
             } else {
-                number = ByteBuffer.wrap(asked, 1, Long.BYTES).getLong();
+                ByteBuffer fields = ByteBuffer.wrap(asked).position(1);
+                number = fields.getLong();
+                bytes = fields.hasRemaining() ? Math.clamp(fields.getInt(), CHUNK_BYTES, MAX_CHUNK_BYTES) : bytes;
             }
-            request.reply(chunk(number));
+            request.reply(chunk(number, bytes));
         } catch (NoSuchFileException e) {
             request.reply(state(MISSING, String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
@@ -113,15 +119,15 @@ final class FileChannel {
         }
     }
 
-    private byte[] chunk(long number) throws IOException {
+    private byte[] chunk(long number, int bytes) throws IOException {
         Opened file = opened.get(number);
         if (file == null) {
             throw new IOException("the file was closed meanwhile");
         }
         file.used = System.nanoTime();
-        byte[] answer = new byte[1 + Long.BYTES + CHUNK_BYTES];
-        int read = file.in.readNBytes(answer, 1 + Long.BYTES, CHUNK_BYTES);
-        boolean last = read < CHUNK_BYTES;
+        byte[] answer = new byte[1 + Long.BYTES + bytes];
+        int read = file.in.readNBytes(answer, 1 + Long.BYTES, bytes);
+        boolean last = read < bytes;
         if (last) {
             opened.remove(number);
             closeQuietly(file);
@@ -172,6 +178,8 @@ final class FileChannel {
         private final String peer;
         private final String channel;
         private final String file;
+        private final SendWindow chunkBytes = new SendWindow(CHUNK_BYTES, MAX_CHUNK_BYTES);
+        private long askedAt;
         private CompletableFuture<byte[]> coming;
         private ByteArrayInputStream present = new ByteArrayInputStream(LinkFrame.NOTHING);
 
@@ -183,20 +191,25 @@ final class FileChannel {
         }
 
         private CompletableFuture<byte[]> ask(byte[] request) {
+            askedAt = System.nanoTime();
             return links.request(peer, channel, request, PATIENCE).toCompletableFuture();
         }
 
         /** Makes the chunk asked for the present one and asks for the next. */
         private void turn() throws IOException {
             byte[] answer = await();
+            chunkBytes.answered(answer.length, System.nanoTime() - askedAt);
             byte code = answer[0];
             long number = ByteBuffer.wrap(answer).getLong(1);
             ByteArrayInputStream rest = new ByteArrayInputStream(answer, 1 + Long.BYTES, answer.length);
             coming = null;
             switch (code) {
                 case MORE ->
-                    coming = ask(
-                            ByteBuffer.allocate(9).put((byte) 1).putLong(number).array());
+                    coming = ask(ByteBuffer.allocate(13)
+                            .put((byte) 1)
+                            .putLong(number)
+                            .putInt((int) chunkBytes.size())
+                            .array());
                 case LAST -> {}
                 case MISSING -> throw new NoSuchFileException(file);
                 default ->

@@ -236,12 +236,12 @@ final class CutFeed {
     }
 
     /** Returns false when the cut is not offered any more. */
-    boolean page(long cut, int number, int bytes, Consumer<LetterReply> reply) {
+    boolean page(long cut, int number, int bytes, int pages, Consumer<LetterReply> reply) {
         boolean expected = isOffered(cut) && offered.reader.expects(number);
         if (expected) {
             askedAt = loop.steady();
             knownLast = offered.cut.head().last();
-            offered.reader.read(bytes, reply);
+            offered.reader.read(bytes, pages, reply);
         }
         return expected;
     }

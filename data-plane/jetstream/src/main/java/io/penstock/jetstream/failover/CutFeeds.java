@@ -77,9 +77,15 @@ public final class CutFeeds implements StreamFeature {
         }
     }
 
-    void page(String standby, long cut, int number, long bytes, Consumer<LetterReply> reply) {
+    void page(String standby, long cut, int number, long bytes, long pages, Consumer<LetterReply> reply) {
         CutFeed feed = byStandby.get(standby);
-        if (feed == null || !feed.page(cut, number, Math.clamp(bytes, 1, CutPage.MAX_BYTES), reply)) {
+        if (feed == null
+                || !feed.page(
+                        cut,
+                        number,
+                        Math.clamp(bytes, 1, CutPage.MAX_BYTES),
+                        Math.clamp(pages, 1, CutPage.MAX_PAGES),
+                        reply)) {
             reply.accept(LetterReply.refused("stream " + stream.name() + " has ended the cut"));
         }
     }

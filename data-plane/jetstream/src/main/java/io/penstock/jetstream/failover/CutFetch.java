@@ -4,7 +4,6 @@ import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
@@ -14,21 +13,29 @@ import io.penstock.jetstream.stream.StreamWriter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.storage.StreamStore;
+import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** Fetches one cut: stages its messages in the standby and gathers its state. A page travels while the one before is written. Owned by the loop. */
+/** Fetches one cut: stages its messages in the standby and gathers its state. Pages travel while earlier ones are written. Owned by the loop. */
 final class CutFetch {
+    /** Several pages are asked for at once only while the account has this much memory left. */
+    private static final long HEADROOM_BYTES = 32 << 20;
+
     private final StreamLeader stream;
     private final StreamMachine machine;
     private final Round round;
     private final PageSize size;
     private final CutAnswer.Offer offer;
     private final Consumer<byte[]> done;
+    private final ArrayDeque<CutPage> unstaged = new ArrayDeque<>();
+
     private long last;
     private long staged;
+    private long reserved;
     private int pages;
     private byte[] state;
     private int received;
+    private boolean asking;
     private boolean writing;
     private long heardAt = Long.MIN_VALUE;
 
@@ -52,7 +59,13 @@ final class CutFetch {
         ApiError refusal = growth > 0 ? stream.account().stateRefusal(machine, growth) : null;
         if (refusal == null) {
             charge(growth);
-            ask(this::take);
+            round.atEnd(() -> {
+                reserve(0);
+                while (!unstaged.isEmpty()) {
+                    var _ = nextUnstaged();
+                }
+            });
+            advance();
         } else {
             round.end(new Stall(Stall.Reason.ACCOUNT_LIMIT, refusal));
         }
@@ -63,47 +76,76 @@ final class CutFetch {
         round.atEnd(() -> stream.account().shared().memory().charge(-bytes));
     }
 
-    private void ask(Consumer<CutPage> next) {
-        long askedAt = stream.group().loop().steady();
-        LetterRequest request = FailoverService.page(stream.name(), offer.id(), pages++, size.bytes());
-        round.call(round.origin(), request, size.timeoutNanos(), reply -> {
-            if (reply.isOk()) {
-                CutPage page = CutPage.read(new ByteReader(reply.body()));
-                heardAt = stream.group().loop().steady();
-                size.arrived(page.bytes(), heardAt - askedAt);
-                next.accept(page);
-                return;
-            }
+    private void advance() {
+        if (!writing && !unstaged.isEmpty()) {
+            stage(nextUnstaged());
+        }
+        if (state == null || received < state.length) {
+            askIfRoom();
+        } else if (!writing) {
+            done.accept(state);
+        }
+    }
+
+    private CutPage nextUnstaged() {
+        CutPage page = unstaged.remove();
+        stream.account().shared().memory().charge(-page.bytes());
+        return page;
+    }
+
+    /** Charges pages before they arrive, so that the account's other standbys do not count on the same room. */
+    private void reserve(long bytes) {
+        stream.account().shared().memory().charge(bytes - reserved);
+        reserved = bytes;
+    }
+
+    private void askIfRoom() {
+        int wanted = size.pages() > 1 && stream.account().memoryRefusal(HEADROOM_BYTES) == null ? size.pages() : 1;
+        if (!asking && unstaged.size() < wanted) {
+            asking = true;
+            reserve((wanted - 1L) * size.bytes());
+            long askedAt = stream.group().loop().steady();
+            LetterRequest request = FailoverService.page(stream.name(), offer.id(), pages, size.bytes(), wanted);
+            round.call(round.origin(), request, size.timeoutNanos(), reply -> answered(reply, askedAt, 0));
+        }
+    }
+
+    /** @param before the bytes of the earlier pages of the same request */
+    private void answered(LetterReply reply, long askedAt, long before) {
+        if (!reply.isOk()) {
             if (reply.status() == LetterReply.Status.UNANSWERED) {
                 size.timedOut();
             }
             round.fail(reply);
-        });
-    }
-
-    private void take(CutPage page) {
-        CutPage[] next = {null};
-        Countdown both = new Countdown(() -> {
-            if (next[0] == null) {
-                done.accept(state);
-            } else {
-                take(next[0]);
-            }
-        });
+            return;
+        }
+        CutPage page = CutPage.read(new ByteReader(reply.body()));
+        if (page.number() != pages && page.number() != CutPage.UNNUMBERED) {
+            size.shrink();
+            round.end(Round.stall(Stall.Reason.ORIGIN_UNREACHABLE, "a part of the copy was lost on its way"));
+            return;
+        }
+        pages++;
+        heardAt = stream.group().loop().steady();
+        if (before == 0) {
+            size.arrived(page.bytes(), heardAt - askedAt);
+        }
+        long total = before + page.bytes();
+        asking = page.more();
+        if (asking) {
+            round.awaitReply(size.timeoutNanos(), next -> answered(next, askedAt, total));
+        } else {
+            reserve(0);
+            size.answered(page, total, heardAt - askedAt);
+        }
         if (page.count() > 0) {
-            stage(page, both.part());
+            unstaged.add(page);
+            stream.account().shared().memory().charge(page.bytes());
         }
         if (page.stateLength() > 0) {
             gather(page);
         }
-        if (state == null || received < state.length) {
-            Runnable arrived = both.part();
-            ask(following -> {
-                next[0] = following;
-                arrived.run();
-            });
-        }
-        both.start();
+        advance();
     }
 
     private void gather(CutPage page) {
@@ -116,7 +158,7 @@ final class CutFetch {
         received += page.state().length;
     }
 
-    private void stage(CutPage page, Runnable next) {
+    private void stage(CutPage page) {
         boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
         byte[] record = CutRecord.messages(stream.id(), v2, last, page.messages());
         int cost = record.length + page.count() * StreamWriter.STORING_OVERHEAD;
@@ -127,7 +169,7 @@ final class CutFetch {
                 last = page.last();
                 staged += page.count();
                 round.advance();
-                next.run();
+                advance();
             } else {
                 size.shrink();
                 round.end(Stall.ofLimit(error));

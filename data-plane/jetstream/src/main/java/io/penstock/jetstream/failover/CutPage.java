@@ -8,10 +8,16 @@ import io.penstock.protocol.binary.ByteWriter;
  *
  * @param last the sequence of the last message
  * @param stateLength of the whole state; 0 while messages are left
+ * @param number counts from 0; {@link #UNNUMBERED} from an older origin
+ * @param more whether the next page follows without a request
  */
-record CutPage(int count, long last, byte[] messages, int stateLength, byte[] state) {
+record CutPage(int count, long last, byte[] messages, int stateLength, byte[] state, int number, boolean more) {
+    static final int UNNUMBERED = -1;
     static final int MIN_BYTES = 64 << 10;
     static final int MAX_BYTES = 2 << 20;
+
+    /** The most pages that answer one request. */
+    static final int MAX_PAGES = 4;
 
     /** A standby applies a page in one turn. */
     static final int MAX_MESSAGES = 8_192;
@@ -21,11 +27,23 @@ record CutPage(int count, long last, byte[] messages, int stateLength, byte[] st
     }
 
     byte[] encode() {
-        ByteWriter out = new ByteWriter(bytes() + 32).varint(count).varint(last);
-        return out.block(messages).varint(stateLength).block(state).toBytes();
+        ByteWriter out = new ByteWriter(bytes() + 48).varint(count).varint(last);
+        return out.block(messages)
+                .varint(stateLength)
+                .block(state)
+                .varint(number)
+                .bool(more)
+                .toBytes();
     }
 
     static CutPage read(ByteReader in) {
-        return new CutPage((int) in.varint(), in.varint(), in.block(), (int) in.varint(), in.block());
+        return new CutPage(
+                (int) in.varint(),
+                in.varint(),
+                in.block(),
+                (int) in.varint(),
+                in.block(),
+                in.hasMore() ? (int) in.varint() : UNNUMBERED,
+                in.hasMore() && in.bool());
     }
 }

@@ -62,14 +62,14 @@ final class CutReader {
         return page == nextPage && !reading && !closed;
     }
 
-    void read(int bytes, Consumer<LetterReply> reply) {
+    void read(int bytes, int pages, Consumer<LetterReply> reply) {
         reading = true;
-        nextPage++;
+        int number = nextPage++;
         LetterReply[] result = {LetterReply.refused("the messages of stream " + stream.name() + " can not be read")};
         String name = stream.machine().name();
         Runnable read = () -> {
             try {
-                result[0] = LetterReply.ok(fill(bytes).encode());
+                result[0] = LetterReply.ok(fill(bytes, number, pages > 1).encode());
             } catch (IOException | RuntimeException e) {
                 LOG.warn("stream {} cannot give a cut to its standby: {}", name, e.toString());
             }
@@ -83,6 +83,9 @@ final class CutReader {
                 charge(state.length);
             }
             reply.accept(result[0]);
+            if (pages > 1 && !closed) {
+                read(bytes, pages - 1, reply);
+            }
         };
         if (archived) {
             stream.group().loopContext().readRemote(stream.account().name(), read, done);
@@ -91,7 +94,7 @@ final class CutReader {
         }
     }
 
-    private CutPage fill(int bytes) throws IOException {
+    private CutPage fill(int bytes, int number, boolean more) throws IOException {
         ByteWriter out = new ByteWriter(1024);
         int count = 0;
         long last = 0;
@@ -106,11 +109,18 @@ final class CutReader {
             }
         }
         if (state == null) {
-            return new CutPage(count, last, out.toBytes(), 0, Headers.NONE);
+            return new CutPage(count, last, out.toBytes(), 0, Headers.NONE, number, more);
         }
         int from = stateSent;
         stateSent += Math.min(state.length - from, bytes - out.length());
-        return new CutPage(count, last, out.toBytes(), state.length, Arrays.copyOfRange(state, from, stateSent));
+        return new CutPage(
+                count,
+                last,
+                out.toBytes(),
+                state.length,
+                Arrays.copyOfRange(state, from, stateSent),
+                number,
+                more && stateSent < state.length);
     }
 
     void close() {

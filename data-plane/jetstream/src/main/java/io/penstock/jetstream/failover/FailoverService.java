@@ -84,9 +84,14 @@ public final class FailoverService {
         return request(request.write(begin(CUT, 0)));
     }
 
-    /** Asks for the next {@link CutPage}; they count from 0. */
-    static LetterRequest page(String standby, long cut, int number, int bytes) {
-        return request(begin(PAGE, 0).text(standby).int64(cut).varint(number).varint(bytes));
+    /** Asks for the next {@link CutPage}s; they count from 0. An older origin sends only one. */
+    static LetterRequest page(String standby, long cut, int number, int bytes, int pages) {
+        return request(begin(PAGE, 0)
+                .text(standby)
+                .int64(cut)
+                .varint(number)
+                .varint(bytes)
+                .varint(pages));
     }
 
     /** Asks for an {@link OriginState}. */
@@ -147,7 +152,7 @@ public final class FailoverService {
         } else if (kind == CUT && feeds != null) {
             feeds.ask(CutRequest.read(in), reply);
         } else if (kind == PAGE && feeds != null) {
-            feeds.page(in.text(), in.int64(), (int) in.varint(), in.varint(), reply);
+            feeds.page(in.text(), in.int64(), (int) in.varint(), in.varint(), in.hasMore() ? in.varint() : 1, reply);
         } else if (kind == STATE) {
             reply.accept(LetterReply.ok(stateOf(stream, sameLeader, in.varint()).encode()));
         } else if (kind == CONSUMERS && sameLeader) {

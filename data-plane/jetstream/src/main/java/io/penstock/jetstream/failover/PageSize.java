@@ -1,16 +1,32 @@
 package io.penstock.jetstream.failover;
 
-/** Fits the size of a cut's pages, and the time allowed for one, to the link. Pure. */
+import io.penstock.consensus.SendWindow;
+
+/** Fits the size of a cut's pages, their number in flight and the time allowed for one, to the link. Pure. */
 final class PageSize {
     private static final long AIM_NANOS = 1_000_000_000L;
     private static final long MIN_TIMEOUT_NANOS = 3_000_000_000L;
     private static final long MAX_TIMEOUT_NANOS = 96_000_000_000L;
 
+    private final SendWindow window = new SendWindow(1, (long) CutPage.MAX_PAGES * CutPage.MAX_BYTES);
+    private int pages = 1;
     private int bytes = CutPage.MIN_BYTES;
     private long timeoutNanos = MIN_TIMEOUT_NANOS;
 
     int bytes() {
         return bytes;
+    }
+
+    /** How many pages to ask for at once. */
+    int pages() {
+        return pages;
+    }
+
+    /** All pages of a request have arrived. More go at once only when they cannot be larger. */
+    void answered(CutPage last, long totalBytes, long nanos) {
+        window.answered(totalBytes, nanos);
+        boolean full = last.bytes() >= CutPage.MAX_BYTES || last.count() == CutPage.MAX_MESSAGES;
+        pages = full ? Math.clamp(Math.ceilDiv(window.size(), last.bytes()), 1, CutPage.MAX_PAGES) : 1;
     }
 
     long timeoutNanos() {
@@ -34,6 +50,7 @@ final class PageSize {
     }
 
     void shrink() {
+        pages = 1;
         bytes = CutPage.MIN_BYTES;
     }
 }

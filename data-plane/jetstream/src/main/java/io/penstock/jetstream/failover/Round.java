@@ -72,7 +72,12 @@ final class Round {
 
     /** Waits for the origin's next answer to the same request. */
     void awaitMore(long timeoutNanos, Consumer<ByteReader> next) {
-        calls.awaitMore(origin, timeoutNanos, reply -> run(() -> take(reply, next)));
+        awaitReply(timeoutNanos, reply -> take(reply, next));
+    }
+
+    /** The same, but a refusal or silence is passed on too. */
+    void awaitReply(long timeoutNanos, Consumer<LetterReply> next) {
+        calls.awaitMore(origin, timeoutNanos, reply -> run(() -> next.accept(reply)));
     }
 
     private void take(LetterReply reply, Consumer<ByteReader> next) {

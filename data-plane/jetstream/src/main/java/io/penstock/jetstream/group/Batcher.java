@@ -2,6 +2,7 @@ package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.SendWindow;
 import io.penstock.consensus.SoloLog;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.ApplyResult;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gathers records into log entries. While an entry is on its way, the next one fills, so that batches grow with the
  * load and a lone record waits for nothing. With a linger, an entry that is not full also keeps that distance from the last.
+ * Where distance or a slow disk makes round trips long, a few entries overlap, so that a record does not wait for the round trip of the one before.
  *
  * <p>Each account's records wait in a queue of their own and keep their order. Entries are filled from the queues by
  * deficit round robin, so a record does not wait behind the backlog of another account. Owned by the loop.
@@ -31,7 +33,16 @@ final class Batcher {
 
     private static final int FULL_BYTES = 256 << 10;
     private static final int FULL_RECORDS = 1_000;
-    private static final int FULL_ENTRIES_IN_FLIGHT = 4;
+
+    /** So many full entries may always be in flight. Other entries overlap at most so far. */
+    private static final int ENTRIES_IN_FLIGHT = 4;
+
+    private static final int MAX_ENTRIES_IN_FLIGHT = 12;
+
+    /** A shorter round trip is mostly processor time, which more entries would only add to. */
+    private static final long MIN_OVERLAP_NANOS = 1_500_000;
+
+    private static final long MAX_SPACING_NANOS = 2_000_000;
 
     /** What an account may put into an entry in one round. */
     private static final int QUANTUM_BYTES = 32 << 10;
@@ -63,6 +74,11 @@ final class Batcher {
         List<byte[]> records;
 
         int flag;
+
+        private long proposedAt;
+
+        /** The entries in flight when it was proposed, including itself. */
+        private int depth;
 
         private Entry(int records) {
             waiters = new ArrayList<>(records);
@@ -136,7 +152,9 @@ final class Batcher {
     private long lastTime;
 
     /** By the loop's steady clock. */
-    private long lingerUntil = Long.MIN_VALUE;
+    private long lastProposedAt = Long.MIN_VALUE;
+
+    private final SendWindow window = new SendWindow(1, MAX_ENTRIES_IN_FLIGHT);
 
     /** @param streamsKeepOrder whether every replica knows {@link RecordType#KEEP_ORDER}, so that the log's time may go back */
     Batcher(GroupLoop loop, ReplicatedLog log, BooleanSupplier streamsKeepOrder, long lingerNanos) {
@@ -185,19 +203,26 @@ final class Batcher {
         return inFlight == 0 && isEmpty();
     }
 
-    /** Proposes what may go now. Returns the nanoseconds that the linger holds the rest back, or 0. */
+    /** Proposes what may go now. Returns the nanoseconds until the rest may go, or 0. */
     long pump() {
-        while (waitingRecords > 0 && (inFlight == 0 || (inFlight < FULL_ENTRIES_IN_FLIGHT && hasFullEntry()))) {
-            if (lingerNanos > 0) {
-                long now = loop.steady();
-                if (now < lingerUntil && !hasFullEntry()) {
-                    return lingerUntil - now;
-                }
-                lingerUntil = now + lingerNanos;
+        while (waitingRecords > 0 && inFlight < maxInFlight()) {
+            long now = loop.steady();
+            long spacing = inFlight == 0 ? 0 : Math.min(MAX_SPACING_NANOS, window.shortestNanos() / ENTRIES_IN_FLIGHT);
+            long due = lastProposedAt + Math.max(lingerNanos, spacing);
+            if (now < due && !hasFullEntry()) {
+                return due - now;
             }
+            lastProposedAt = now;
             propose(fill());
         }
         return 0;
+    }
+
+    private long maxInFlight() {
+        if (hasFullEntry()) {
+            return Math.max(ENTRIES_IN_FLIGHT, window.size());
+        }
+        return window.shortestNanos() < MIN_OVERLAP_NANOS ? 1 : Math.min(ENTRIES_IN_FLIGHT, window.size());
     }
 
     void stopLingering() {
@@ -281,7 +306,8 @@ final class Batcher {
         int flag = keepOrder ? RecordType.KEEP_ORDER : 0;
         long time = nextTime(keepOrder);
         lastTime = time + entry.waiters.size();
-        inFlight++;
+        entry.proposedAt = lastProposedAt;
+        entry.depth = ++inFlight;
         // Raft needs an entry in one array.
         if (log instanceof SoloLog solo && size > MIN_PARTS_BYTES && size / chosen.size() >= LARGE_RECORD_BYTES) {
             entry.records = List.copyOf(chosen);
@@ -313,6 +339,13 @@ final class Batcher {
             parts[next++] = ByteBuffer.wrap(record, 1, record.length - 1);
         }
         return parts;
+    }
+
+    /** Measures the round trip of an entry of ours that was applied. */
+    void applied(Entry entry) {
+        if (!(log instanceof SoloLog)) {
+            window.answered(entry.depth, loop.steady() - entry.proposedAt);
+        }
     }
 
     /** An entry of ours has its outcome; what waited for it is added to {@code released}. */
@@ -359,6 +392,7 @@ final class Batcher {
             dropIfIdle(lane);
         }
         round.clear();
+        window.reset();
         waitingRecords = 0;
         waitingBytes = 0;
         dropped.notProposed(cause);

@@ -160,6 +160,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
                 : applyJoined(index, timestampNanos, entry, length, own);
         batcher.sawTime(timestampNanos + records);
         if (own != null) {
+            batcher.applied(own);
             batcher.settled(own, released);
         }
     }

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BatcherTest {
     private static final Waiter FORCED = Waiter.NOBODY;
@@ -55,6 +57,38 @@ class BatcherTest {
         batcher.add("A", new byte[256 << 10], FORCED);
         batcher.pump();
         assertThat(batcher.isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400000,false", "4000000,true"})
+    void aSecondRecordOverlapsTheFirstOnlyWhenTheReplicasAreFarApart(long roundTripNanos, boolean overlaps) {
+        TestingGroupLoop loop = new TestingGroupLoop();
+        TestingLog log = new TestingLog(loop);
+        Batcher batcher = new Batcher(loop, log, () -> false, 0);
+        log.start(
+                new TestingIdleMachine() {
+                    @Override
+                    public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
+                        batcher.applied((Batcher.Entry) attachment);
+                        batcher.settled((Batcher.Entry) attachment, new ArrayList<>());
+                    }
+                },
+                0);
+        log.hold();
+        batcher.add("A", new byte[1], FORCED);
+        batcher.pump();
+        loop.advance(roundTripNanos);
+        log.release();
+        loop.runAll();
+
+        log.hold();
+        batcher.add("A", new byte[1], FORCED);
+        batcher.pump();
+        batcher.add("B", new byte[1], FORCED);
+        assertThat(batcher.pump()).isEqualTo(overlaps ? roundTripNanos / 4 : 0);
+        loop.advance(roundTripNanos / 4);
+        batcher.pump();
+        assertThat(batcher.isEmpty()).isEqualTo(overlaps);
     }
 
     @Test

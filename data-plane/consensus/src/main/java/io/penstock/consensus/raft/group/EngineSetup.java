@@ -88,6 +88,8 @@ public final class EngineSetup {
         raft.setMaxElectionDelayMs(options.spreadMillis());
         raft.setMaxLogsInMemoryBytes(node.memory().logBudget());
         raft.setMaxBodySize(256 << 10);
+        // A replica syncs all entries that have arrived at once; the default is one full entry.
+        raft.setMaxAppendBufferSize(4 << 20);
         raft.setEnableLogEntryChecksum(false);
         raft.setStepDownWhenVoteTimedout(true);
     }

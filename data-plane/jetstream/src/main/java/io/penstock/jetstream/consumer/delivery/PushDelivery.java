@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer.delivery;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.SendWindow;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.ShareSubjects;
@@ -24,8 +25,8 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 final class PushDelivery {
     private static final long WINDOW_LIMIT = 32L << 20;
 
-    /** A mirror or source holds a whole window in memory until its log has it. */
-    private static final long SOURCING_WINDOW_LIMIT = 8L << 20;
+    /** A mirror or source holds its window in memory until its log has it, so it gets more only if the distance needs it. */
+    private static final long SOURCING_WINDOW = 8L << 20;
 
     private static final String TOKEN_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
@@ -49,6 +50,8 @@ final class PushDelivery {
     private long onTheirWay;
     private String requestSubject = "";
     private long requestCovers;
+    private long requestedAt;
+    private final SendWindow sourcingLimit = new SendWindow(SOURCING_WINDOW, 2 * SOURCING_WINDOW);
 
     /** The earliest time at which the rate allows another message. */
     private long rateFree;
@@ -123,6 +126,7 @@ final class PushDelivery {
 
     /** What is on its way will not be answered for: the receiver left, or the consumer was set back. */
     void forgetWindow() {
+        sourcingLimit.reset();
         onTheirWay = 0;
         requestSubject = "";
         requestCovers = 0;
@@ -187,6 +191,7 @@ final class PushDelivery {
         }
         requestSubject = ShareSubjects.flowControlPrefix(subject) + subjectNames + "." + token;
         requestCovers = onTheirWay;
+        requestedAt = context.loop().steady();
         outlet.status(authority, subject, requestSubject, Headers.status("100 FlowControl Request", ""));
     }
 
@@ -197,10 +202,16 @@ final class PushDelivery {
         }
         ConsumerConfig config = progress.live().config();
         boolean sourcing = config.sourcing() || config.direct() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
-        window = Math.min(window * 2, sourcing ? SOURCING_WINDOW_LIMIT : WINDOW_LIMIT);
+        // Only half of the window is free in a round trip, so it needs twice what was sent since the request.
+        sourcingLimit.answered(2 * (onTheirWay - requestCovers), context.loop().steady() - requestedAt);
+        window = Math.min(window * 2, sourcing ? sourcingLimit.size() : WINDOW_LIMIT);
         onTheirWay = Math.max(0, onTheirWay - requestCovers);
         requestSubject = "";
         requestCovers = 0;
+        if (onTheirWay > window) {
+            // No message may go that would bring the next request.
+            requestAnswer();
+        }
         wake.run();
         return true;
     }
