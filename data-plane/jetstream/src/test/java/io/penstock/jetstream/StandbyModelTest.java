@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -67,6 +68,12 @@ class StandbyModelTest {
         assertThat(IntStream.rangeClosed(1, 12).anyMatch(seed -> new Run(seed).playCycle()))
                 .as("a seed in which this standby of the two keeps messages")
                 .isTrue();
+    }
+
+    /** In this seed the origin leaves its group while an expiry is scheduled. */
+    @Test
+    void noExpiryRunsAfterAStreamHasMoved() {
+        assertThatCode(() -> new Run(301).play()).doesNotThrowAnyException();
     }
 
     /** A kind of state that no operation makes would be compared in vain. */

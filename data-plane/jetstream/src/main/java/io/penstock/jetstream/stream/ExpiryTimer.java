@@ -67,8 +67,7 @@ final class ExpiryTimer {
 
     /** What was to expire is gone, or no outcome of that is to be waited for any more. */
     void expired() {
-        timer = null;
-        timerAt = Long.MAX_VALUE;
+        cancel();
         schedule();
     }
 
