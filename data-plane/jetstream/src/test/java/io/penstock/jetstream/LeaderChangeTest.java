@@ -54,8 +54,13 @@ class LeaderChangeTest {
         Inbox unknown = nodes.inbox();
         nodes.send("s.1", unknown.subject, "in the log of one node");
         nodes.cluster.run(SECOND / 100);
+        // Up to four entries overlap.
+        for (int i = 1; i < 4; i++) {
+            nodes.send("s.1", null, "fills the window");
+            nodes.cluster.run(SECOND / 100);
+        }
         Inbox notTaken = nodes.inbox();
-        nodes.send("s.1", notTaken.subject, "waits for the one before it");
+        nodes.send("s.1", notTaken.subject, "waits for those before it");
         nodes.cluster.run(SECOND / 100);
         nodes.cluster.run(5 * SECOND);
         nodes.cluster.heal();
