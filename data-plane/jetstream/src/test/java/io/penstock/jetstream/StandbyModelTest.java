@@ -64,10 +64,11 @@ class StandbyModelTest {
 
     @Test
     void alsoWhenTheStandbyKeepsLaterMessages() {
-        Seeds.play("standby in a cycle", 4, seed -> new Run(seed).playCycle());
-        assertThat(IntStream.rangeClosed(1, 12).anyMatch(seed -> new Run(seed).playCycle()))
-                .as("a seed in which this standby of the two keeps messages")
-                .isTrue();
+        assertThat(IntStream.rangeClosed(1, 100)
+                        .filter(seed -> new Run(seed).playCycle())
+                        .limit(3))
+                .as("seeds in which this standby of the cycle keeps messages")
+                .hasSize(3);
     }
 
     /** In this seed the origin leaves its group while an expiry is scheduled. */
@@ -96,7 +97,7 @@ class StandbyModelTest {
         private String identity;
         private int lossPercent;
         private boolean deadLettersUncopied;
-        private boolean standbysCutOff;
+        private boolean originUncopied;
 
         /** How many more replies the link carries. */
         private int repliesLeft = Integer.MAX_VALUE;
@@ -113,8 +114,8 @@ class StandbyModelTest {
 
         private boolean carries(String node, String subject, byte[] payload) {
             if (!subject.contains(".letters.")) {
-                boolean cutOff = standbysCutOff
-                        ? subject.contains(".LETTERS.")
+                boolean cutOff = originUncopied
+                        ? subject.endsWith(".LETTERS.S")
                         : deadLettersUncopied && subject.endsWith(".LETTERS.DEAD");
                 return !(cutOff && LetterRequest.isForFailover(payload));
             }
@@ -153,7 +154,8 @@ class StandbyModelTest {
             create();
             for (int outage = 0; outage < 2 && !keepsLaterMessages(); outage++) {
                 calm();
-                standbysCutOff = true;
+                // The dead letters' standby waits first, so it can be the one that commits first.
+                originUncopied = true;
                 for (int step = 0; step < STEPS / 4; step++) {
                     publish();
                     work();
@@ -163,7 +165,7 @@ class StandbyModelTest {
                 nodes.cluster.run(random.nextLong(3 * SECOND, 6 * SECOND));
                 terminateJobs();
                 IntStream.range(0, STEPS / 8).forEach(_ -> publish());
-                standbysCutOff = false;
+                originUncopied = false;
                 long end = nodes.cluster.now() + 30 * SECOND;
                 nodes.cluster.runUntil(() -> keepsLaterMessages() || nodes.cluster.now() > end, 60 * SECOND);
             }
