@@ -52,8 +52,8 @@ bench_release() {
   build_server
   build_release "$PREVIOUS_RELEASE" data-plane/server
   BENCH_REFERENCE=$(release_server "$PREVIOUS_RELEASE")
-  # That build has no start-up caches.
-  export PENSTOCK_AOT=off
+  # That build has no start-up caches, and without them the warm-up of three nodes can take a minute.
+  export PENSTOCK_AOT=off PENSTOCK_JAVA_OPTS="-Dpenstock.noWarmUp=true ${PENSTOCK_JAVA_OPTS:-}"
   (run_bench shapes --only pubsub-128,pubsub-1k,request-reply --warm-ups 1 --rounds 3 "$@")
   (run_bench distance --release --only one,follower,eight,pipelined,large,mirror --warm-ups 2 --rounds 3 "$@")
 }
