@@ -369,6 +369,7 @@ public final class CutRecord {
                 cut.addTo(
                         standby,
                         store,
+                        stream.messages()::lastOn,
                         stream.intake().dedupe(),
                         stream.features().schedules());
                 stream.messages().lastMessageId(cut.lastMessageId());

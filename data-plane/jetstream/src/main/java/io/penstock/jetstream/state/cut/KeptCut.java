@@ -8,11 +8,11 @@ import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.storage.StreamStore;
-import io.penstock.storage.SubjectState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A staged cut whose messages a promotion keeps. It gives them their ids and schedules, so the promotion reads no message.
@@ -45,13 +45,21 @@ public record KeptCut(
     }
 
     /** Adds the state of the messages that the store has behind the standby's last cut. */
-    public void addTo(StandbyState standby, StreamStore store, DedupeWindow ownIds, ScheduleIndex ownSchedules) {
+    public void addTo(
+            StandbyState standby,
+            StreamStore store,
+            ToLongFunction<String> lastOnSubject,
+            DedupeWindow ownIds,
+            ScheduleIndex ownSchedules) {
         long last = standby.cut().last();
         LongPredicate kept = sequence -> sequence > last && store.storedSize(sequence) > 0;
         ids.copyTo(ownIds, kept);
         // A kept message replaces the schedule on its subject.
         ownSchedules.removeGone(
-                0, last, sequence -> store.storedSize(sequence) > 0 && lastOnSubject(store, sequence) <= last);
+                0,
+                last,
+                sequence ->
+                        store.storedSize(sequence) > 0 && lastOnSubject.applyAsLong(store.subjectOf(sequence)) <= last);
         schedules.forEachFrom(last + 1, (sequence, due) -> {
             if (kept.test(sequence) && standby.config().allowMsgSchedules()) {
                 ownSchedules.put(sequence, due);
@@ -65,11 +73,5 @@ public record KeptCut(
                 }
             }
         }
-    }
-
-    /** 0 when damage hides the subject. */
-    private static long lastOnSubject(StreamStore store, long sequence) {
-        SubjectState held = store.subject(store.subjectOf(sequence));
-        return held == null ? 0 : held.lastSequence();
     }
 }
