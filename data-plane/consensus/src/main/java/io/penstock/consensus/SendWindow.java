@@ -6,7 +6,7 @@ package io.penstock.consensus;
  * Not thread-safe.
  */
 public final class SendWindow {
-    /** A sender that joins a queued link would take the queue for distance. */
+    /** Caps the base round trip, which includes queueing if the link was already congested at the start. */
     private static final long MAX_DISTANCE_NANOS = 200_000_000L;
 
     private final long min;

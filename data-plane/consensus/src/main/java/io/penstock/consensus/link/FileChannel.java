@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Files over the links: a file is opened by name, then read in chunks by the number it got, one chunk asked for ahead.
  *
- * <p>Request: a zero byte and the name opens, a one, the number and the chunk's size goes on. Older nodes neither
+ * <p>Request: 0 and a name opens a file; 1, its number and a size reads the next chunk. Older nodes neither
  * send nor read the size. Answer: state byte (0 there is more, 1 that
  * was all, 2 no such file, 3 failed), number, bytes.
  */

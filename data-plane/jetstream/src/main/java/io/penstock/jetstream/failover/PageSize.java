@@ -22,7 +22,7 @@ final class PageSize {
         return pages;
     }
 
-    /** All pages of a request have arrived. More go at once only when they cannot be larger. */
+    /** Measures a finished request. The number of pages grows only once a page has reached its maximum size. */
     void answered(CutPage last, long totalBytes, long nanos) {
         window.answered(totalBytes, nanos);
         boolean full = last.bytes() >= CutPage.MAX_BYTES || last.count() == CutPage.MAX_MESSAGES;

@@ -34,7 +34,7 @@ final class Batcher {
     private static final int FULL_BYTES = 256 << 10;
     private static final int FULL_RECORDS = 1_000;
 
-    /** So many full entries may always be in flight. Other entries overlap at most so far. */
+    /** The minimum window for full entries, and the maximum for partly filled ones. */
     private static final int ENTRIES_IN_FLIGHT = 4;
 
     private static final int MAX_ENTRIES_IN_FLIGHT = 12;

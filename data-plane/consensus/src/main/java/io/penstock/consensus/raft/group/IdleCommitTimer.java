@@ -19,7 +19,7 @@ final class IdleCommitTimer {
 
     private static final long MAX_PATIENCE_NANOS = 5_000_000;
 
-    /** So many prompt proposals make the leader wait, and as many make up for one wait in vain. */
+    /** The leader delays commit heartbeats after this many prompt proposals. A late proposal subtracts as many. */
     private static final int STREAK = 32;
 
     private final GroupLoop loop;

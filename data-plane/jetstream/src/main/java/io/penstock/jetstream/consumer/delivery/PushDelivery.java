@@ -209,7 +209,7 @@ final class PushDelivery {
         requestSubject = "";
         requestCovers = 0;
         if (onTheirWay > window) {
-            // No message may go that would bring the next request.
+            // The window is still full, so no delivery will trigger the next request.
             requestAnswer();
         }
         wake.run();
