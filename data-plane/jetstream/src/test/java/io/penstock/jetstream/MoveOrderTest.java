@@ -192,23 +192,28 @@ class MoveOrderTest {
                 .doesNotHaveDuplicates();
     }
 
-    @Test
-    void aNewLeaderDoesNotStoreAgainWhatWentAheadOfAStalledSource() {
-        withReply = false;
-        moveUnderLoad("", 7 * SECOND);
-        int beforeArrival = sent;
+    @ParameterizedTest
+    @CsvSource({"'',false,n3", "'',true,n3", "'',false,n3 n2", "east,false,n3"})
+    void newLeadersStoreEachPublishOnceAfterTheSourceStalled(String region, boolean noAck, String leaders) {
+        this.noAck = noAck;
+        withReply = noAck;
+        moveUnderLoad(region, 7 * SECOND);
         publishForASecond();
         nodes.cluster.run(3 * SECOND);
-        nodes.moveOther("n3");
-        nodes.cluster.run(8 * SECOND);
+        for (String leader : leaders.split(" ", -1)) {
+            nodes.moveOther(leader);
+            publish();
+            nodes.cluster.run(SECOND / 10);
+        }
+        nodes.cluster.run(10 * SECOND);
 
         StreamStore store = nodes.stream("S").machine().store();
         assertThat(LongStream.rangeClosed(1, store.state().lastSequence())
                         .mapToObj(seq ->
-                                Integer.valueOf(new String(store.load(seq).payload(), UTF_8))))
-                .doesNotHaveDuplicates()
-                .containsAll(
-                        IntStream.rangeClosed(beforeArrival + 1, sent).boxed().toList());
+                                Integer.valueOf(new String(store.load(seq).payload(), UTF_8)))
+                        .sorted())
+                .isEqualTo(IntStream.rangeClosed(1, sent).boxed().toList());
+        assertThat(nodes.stream("S").machine().arrival()).isNull();
     }
 
     @Test

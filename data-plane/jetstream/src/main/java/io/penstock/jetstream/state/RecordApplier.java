@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.state.resend.MoveArrival;
 import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -105,7 +106,7 @@ public final class RecordApplier {
     /** The records that have nothing to report. */
     private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
         if (stream.phase() == Phase.IMPORTING && stream.generation() != 0) {
-            stream.movedInAt = now;
+            stream.arrival = new MoveArrival(now);
         }
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
@@ -121,8 +122,12 @@ public final class RecordApplier {
             case IMPORT_END -> StreamCopy.takeRest(stream, in);
             case FENCE -> stream.fence(in.varint());
             case UNFENCE -> {
-                stream.movedInAt = 0;
                 stream.unfence(in.varint());
+                if (!in.hasMore()) {
+                    stream.arrival = null;
+                } else if (stream.arrival != null) {
+                    stream.arrival.apply(in);
+                }
             }
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
         }

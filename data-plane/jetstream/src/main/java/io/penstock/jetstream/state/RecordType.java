@@ -47,10 +47,7 @@ public enum RecordType {
     IMPORT_END(14),
     /** A stream goes to another group: it takes no more changes here. Body: version of the metadata that says so. */
     FENCE(15),
-    /**
-     * A stream stays after all. Body: version of the metadata that says so. Version 0 lifts no fence, also on older nodes.
-     * The target of a move writes it before a direct publish that goes ahead of forwarded ones.
-     */
+    /** A stream stays after all. Body: version of the metadata that says so. For version 0, see {@code MoveArrival}. */
     UNFENCE(16),
     /** Replicas compare: each notes what its streams come to. Body: first stream id, how many streams. */
     CHECK(17),

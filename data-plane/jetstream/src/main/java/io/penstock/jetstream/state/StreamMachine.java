@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
+import io.penstock.jetstream.state.resend.MoveArrival;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
@@ -73,8 +74,8 @@ public final class StreamMachine implements Checkpointed {
     private StreamPlacement placement = StreamPlacement.ALONE;
     private String failure;
 
-    /** The time of the last record that brought state from another group, or 0 after an {@code UNFENCE}. It is not saved. */
-    long movedInAt;
+    /** Null unless this replica applied the stream's import, and the log has tracked its direct publishes since. */
+    MoveArrival arrival;
 
     /** Set by the checkpointer when a write failed: what was frozen is not on disk. */
     private volatile boolean checkpointFailed;
@@ -307,8 +308,8 @@ public final class StreamMachine implements Checkpointed {
         messages.events().phaseChanged();
     }
 
-    public boolean movedInSince(long time) {
-        return movedInAt != 0 && movedInAt >= time;
+    public MoveArrival arrival() {
+        return arrival;
     }
 
     /** Takes no more changes, because of this version of the metadata. */

@@ -3,6 +3,8 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.state.resend.MoveArrival;
+import io.penstock.jetstream.state.resend.MoveArrival.Step;
 import io.penstock.jetstream.stream.PublishCommand.Progress;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -11,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -25,8 +28,8 @@ import java.util.zip.CRC32C;
  * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
  * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
  * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
- * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss, unless it is
- * {@link #untracked} and may be a duplicate.
+ * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss. The log
+ * tells the next leader which direct publishes went first; see {@link MoveArrival}.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
@@ -41,29 +44,12 @@ public final class ForwardedPublishes {
     /** The hold ends when the source forwards nothing for this long, because it may have died. */
     private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
 
-    private record Mark(String subject, String reply, long content) {
-        static Mark of(PublishCommand command) {
-            byte[] record = command.record();
-            byte[] headers = command.publishedHeaders();
-            int from = command.payloadOffset();
-            int length = record.length - from;
-            CRC32C crc = new CRC32C();
-            crc.update(headers);
-            crc.update(record, from, length);
-            int hash = Arrays.hashCode(headers);
-            for (int i = from; i < record.length; i++) {
-                hash = 31 * hash + record[i];
-            }
-            return new Mark(command.subject(), command.reply(), (long) hash << 32 | crc.getValue());
-        }
-    }
-
     private final GroupLoop loop;
-    private final Runnable overtaking;
+    private final Consumer<byte[]> log;
     private final Runnable over;
 
     /** How many more came straight (above zero) or were passed on (below) of what is equal. */
-    private final Map<Mark, Integer> balance = new HashMap<>();
+    private final Map<Long, Integer> balance = new HashMap<>();
 
     /** With gateways both leaders are in one queue group, so only one of them hears a message. */
     private final boolean regional;
@@ -71,7 +57,7 @@ public final class ForwardedPublishes {
     /** Direct publishes and the actions that wait for them, in order of arrival. */
     private final SequencedSet<Runnable> held = new LinkedHashSet<>();
 
-    private final Map<Mark, ArrayDeque<PublishCommand>> heldByMark = new HashMap<>();
+    private final Map<Long, ArrayDeque<PublishCommand>> heldByHash = new HashMap<>();
 
     /** Null unless direct publishes are held. */
     private GroupLoop.Timer holdTimeout;
@@ -86,16 +72,19 @@ public final class ForwardedPublishes {
     /** Whether a direct publish went ahead before the source had caught up. */
     private boolean overtaken;
 
+    /** Whether the log has a step of this arrival, which an end record must free. */
+    private boolean logged;
+
     /** Whether the stream may have direct publishes that {@link #balance} lacks. Their copies cannot be recognised. */
     private final boolean untracked;
 
     /**
-     * @param untracked whether this leader or an earlier one may already have taken a direct publish
-     * @param overtaking runs before a direct publish goes ahead of what the source may still forward
+     * @param untracked whether the stream may have direct publishes that the log did not track
+     * @param log proposes a change of {@link MoveArrival}
      * @param over runs when nothing is to be told apart any more
      */
-    ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Runnable overtaking, Runnable over) {
-        this.overtaking = overtaking;
+    ForwardedPublishes(GroupLoop loop, boolean regional, boolean untracked, Consumer<byte[]> log, Runnable over) {
+        this.log = log;
         this.untracked = untracked;
         this.overtaken = untracked;
         this.regional = regional;
@@ -104,9 +93,33 @@ public final class ForwardedPublishes {
         this.end = loop.schedule(LONGEST, over);
     }
 
+    /** Continues from what earlier leaders logged. */
+    void resume(MoveArrival earlier) {
+        logged = earlier.overtaken();
+        overtaken |= logged;
+        balance.putAll(earlier.unmatched());
+    }
+
     void close() {
         end.cancel();
         release();
+        if (logged) {
+            log.accept(MoveArrival.encodeEnd());
+        }
+    }
+
+    private void log(Step step, long hash) {
+        if (!logged || (step != Step.OVERTAKEN && !untracked)) {
+            logged = true;
+            log.accept(untracked ? MoveArrival.encodeEnd() : step.encode(hash));
+        }
+    }
+
+    /** Logs only what {@link #balance} has room for, which bounds the replicas' state too. */
+    private void logStored(long hash) {
+        if (balance.containsKey(hash)) {
+            log(Step.STORED, hash);
+        }
     }
 
     /** Starts or extends the hold on direct publishes. */
@@ -129,10 +142,11 @@ public final class ForwardedPublishes {
             holdTimeout.cancel();
             holdTimeout = null;
             overtaken |= !sourceCaughtUp && !held.isEmpty();
-            if (overtaken || !heldByMark.isEmpty()) {
-                overtaking.run();
+            heldByHash.forEach((hash, copies) -> copies.forEach(_ -> logStored(hash)));
+            if (overtaken) {
+                log(Step.OVERTAKEN, 0);
             }
-            heldByMark.clear();
+            heldByHash.clear();
             runReady();
             released.complete(null);
         }
@@ -145,13 +159,13 @@ public final class ForwardedPublishes {
 
     /** Drops, without an answer, the held publishes that the source may still forward to the next leader. */
     void dropCopies() {
-        heldByMark
+        heldByHash
                 .values()
                 .forEach(copies -> copies.forEach(command -> {
                     held.remove(command);
                     command.drop();
                 }));
-        heldByMark.clear();
+        heldByHash.clear();
     }
 
     /** Runs the action after the publishes that are held now. */
@@ -173,17 +187,17 @@ public final class ForwardedPublishes {
             if (holding()) {
                 held.add(command);
             } else if (overtaken) {
-                overtaking.run();
+                log(Step.OVERTAKEN, 0);
             }
             return holding() ? Progress.WAIT : Progress.PASS;
         }
-        Mark mark = Mark.of(command);
-        if (!counts(mark, 1)) {
+        long hash = hash(command);
+        if (!counts(hash, 1)) {
             command.drop();
             return Progress.DONE;
         }
         if (!holding()) {
-            overtaking.run();
+            logStored(hash);
             return Progress.PASS;
         }
         // The source forwards all of an atomic batch but its first message, which must be here before the others.
@@ -191,21 +205,24 @@ public final class ForwardedPublishes {
             return Progress.PASS;
         }
         held.add(command);
-        heldByMark.computeIfAbsent(mark, _ -> new ArrayDeque<>(1)).add(command);
+        heldByHash.computeIfAbsent(hash, _ -> new ArrayDeque<>(1)).add(command);
         return Progress.WAIT;
     }
 
     /** Whether a forwarded publish is new here. If its direct copy is held, that one runs in its place. */
     private boolean isNew(PublishCommand forwarded) {
-        Mark mark = Mark.of(forwarded);
-        ArrayDeque<PublishCommand> copies = heldByMark.get(mark);
-        boolean first = counts(mark, -1);
+        long hash = hash(forwarded);
+        ArrayDeque<PublishCommand> copies = heldByHash.get(hash);
+        boolean first = counts(hash, -1);
         if (copies == null) {
+            if (!first) {
+                log(Step.MATCHED, hash);
+            }
             return first;
         }
         PublishCommand direct = copies.remove();
         if (copies.isEmpty()) {
-            heldByMark.remove(mark);
+            heldByHash.remove(hash);
         }
         held.remove(direct);
         direct.run();
@@ -213,15 +230,33 @@ public final class ForwardedPublishes {
         return false;
     }
 
-    private boolean counts(Mark mark, int step) {
-        int before = balance.getOrDefault(mark, 0);
+    /** Hashes subject, reply subject, headers and payload. The result is in the log, so the function must not change. */
+    private static long hash(PublishCommand command) {
+        byte[] head = new ByteWriter(128)
+                .latin(command.subject())
+                .latin(Objects.requireNonNullElse(command.reply(), ""))
+                .block(command.publishedHeaders())
+                .toBytes();
+        byte[] record = command.record();
+        CRC32C crc = new CRC32C();
+        crc.update(head);
+        crc.update(record, command.payloadOffset(), command.payloadLength());
+        int hash = Arrays.hashCode(head);
+        for (int i = command.payloadOffset(); i < record.length; i++) {
+            hash = 31 * hash + record[i];
+        }
+        return (long) hash << 32 | crc.getValue();
+    }
+
+    private boolean counts(long hash, int step) {
+        int before = balance.getOrDefault(hash, 0);
         if (before == 0 && balance.size() >= MOST) {
             return true;
         }
         if (before + step == 0) {
-            balance.remove(mark);
+            balance.remove(hash);
         } else {
-            balance.put(mark, before + step);
+            balance.put(hash, before + step);
         }
         return before * step >= 0;
     }

@@ -14,6 +14,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.resend.MoveArrival;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.stream.PublishCommand.Progress;
 import io.penstock.jetstream.stream.PublishCommand.Stage;
@@ -54,7 +55,6 @@ final class PublishPipeline {
     private ForwardedPublishes arrival;
 
     private boolean tookDirectPublish;
-    private boolean overtakingLogged;
 
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
@@ -79,7 +79,8 @@ final class PublishPipeline {
             schemasChanged();
         }
         // The source of a move may still forward to a leader that did not import the stream.
-        if (expectsEveryCopy()) {
+        MoveArrival logged = writer.machine().arrival();
+        if (isRecent(logged) || (logged != null && logged.overtaken())) {
             arrived(false);
         }
     }
@@ -336,29 +337,28 @@ final class PublishPipeline {
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
-            boolean untracked = tookDirectPublish || !(imported || expectsEveryCopy());
+            MoveArrival logged = writer.machine().arrival();
+            boolean untracked = tookDirectPublish || !(imported || isRecent(logged));
             arrival = new ForwardedPublishes(
-                    loop, writer.account().loopContext().regional(), untracked, this::logOvertaking, this::endArrival);
+                    loop, writer.account().loopContext().regional(), untracked, this::logArrival, this::endArrival);
+            if (logged != null) {
+                arrival.resume(logged);
+            }
         }
         if (imported) {
             arrival.hold();
         }
     }
 
-    /** Tells later leaders that a forwarded publish may be a duplicate or out of order. */
-    private void logOvertaking() {
-        if (!overtakingLogged
-                && !closed
-                && writer.group().replicated()
-                && writer.group().writable()) {
-            overtakingLogged = true;
-            writer.group().propose(RecordType.UNFENCE, writer.machine().id(), new byte[] {0}, Waiter.NOBODY);
+    private void logArrival(byte[] change) {
+        if (!closed && writer.group().writable()) {
+            writer.group().propose(RecordType.UNFENCE, writer.machine().id(), change, Waiter.NOBODY);
         }
     }
 
-    /** Whether the stream has just moved here, and no leader has stored a publish ahead of forwarded ones. */
-    private boolean expectsEveryCopy() {
-        return writer.machine().movedInSince(loop.now() - ForwardedPublishes.LONGEST);
+    /** Leaders track direct publishes only for a while after the import. */
+    private boolean isRecent(MoveArrival logged) {
+        return logged != null && logged.time() >= loop.now() - ForwardedPublishes.LONGEST;
     }
 
     boolean awaitsForwarded() {
