@@ -263,6 +263,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
             }
         }
         if (failure != null) {
+            locator.wrong();
             // It may have been taken: nobody is told, as when a leader is lost.
             LOG.info(
                     "it is unknown whether {} forwarded publishes to stream {} were stored: {}",

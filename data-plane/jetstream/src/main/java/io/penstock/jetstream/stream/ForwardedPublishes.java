@@ -98,6 +98,9 @@ public final class ForwardedPublishes {
         logged = earlier.overtaken();
         overtaken |= logged;
         balance.putAll(earlier.unmatched());
+        if (untracked && logged) {
+            log.accept(MoveArrival.encodeEnd());
+        }
     }
 
     void close() {
@@ -115,9 +118,10 @@ public final class ForwardedPublishes {
         }
     }
 
-    /** Logs only what {@link #balance} has room for, which bounds the replicas' state too. */
-    private void logStored(long hash) {
-        if (balance.containsKey(hash)) {
+    /** Logs a direct publish that went ahead, just before its own record. {@link #MOST} bounds the replicas' state too. */
+    void storing(PublishCommand command) {
+        long hash = hash(command);
+        if (balance.getOrDefault(hash, 0) > 0) {
             log(Step.STORED, hash);
         }
     }
@@ -142,7 +146,7 @@ public final class ForwardedPublishes {
             holdTimeout.cancel();
             holdTimeout = null;
             overtaken |= !sourceCaughtUp && !held.isEmpty();
-            heldByHash.forEach((hash, copies) -> copies.forEach(_ -> logStored(hash)));
+            heldByHash.values().forEach(copies -> copies.forEach(PublishCommand::goesAhead));
             if (overtaken) {
                 log(Step.OVERTAKEN, 0);
             }
@@ -197,7 +201,7 @@ public final class ForwardedPublishes {
             return Progress.DONE;
         }
         if (!holding()) {
-            logStored(hash);
+            command.goesAhead();
             return Progress.PASS;
         }
         // The source forwards all of an atomic batch but its first message, which must be here before the others.

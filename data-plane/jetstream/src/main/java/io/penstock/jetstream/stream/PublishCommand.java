@@ -100,6 +100,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     private boolean early;
 
+    /** Whether it went ahead of its forwarded copy in a move, and the log does not say so yet. */
+    private boolean wentAhead;
+
     /** Null unless the message is traced. */
     private final StreamTrace trace;
 
@@ -350,6 +353,17 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** It came before the group the stream moves to can have heard any. */
     void cameEarly() {
         early = true;
+    }
+
+    void goesAhead() {
+        wentAhead = true;
+    }
+
+    /** Returns true once after {@link #goesAhead}. */
+    boolean takeWentAhead() {
+        boolean ahead = wentAhead;
+        wentAhead = false;
+        return ahead;
     }
 
     @Override

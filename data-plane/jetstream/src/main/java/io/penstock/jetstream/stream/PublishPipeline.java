@@ -238,6 +238,9 @@ final class PublishPipeline {
 
     /** A command that the writer cannot put into the log yet also returns to this stage. */
     private Progress store(PublishCommand command) {
+        if (arrival != null && command.takeWentAhead()) {
+            arrival.storing(command);
+        }
         if (command.headersLength() > 0 && writer.machine().config().allowMsgSchedules()) {
             maskUnknownZone(command);
         }
@@ -351,7 +354,7 @@ final class PublishPipeline {
     }
 
     private void logArrival(byte[] change) {
-        if (!closed && writer.group().writable()) {
+        if (!closed && writer.group().replicated() && writer.group().writable()) {
             writer.group().propose(RecordType.UNFENCE, writer.machine().id(), change, Waiter.NOBODY);
         }
     }
