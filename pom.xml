@@ -398,5 +398,30 @@
         </plugins>
       </build>
     </profile>
+    <!-- `./penstock up` sets this property. It compiles tests only in the modules that publish a test jar. -->
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>withoutTests</name>
+        </property>
+      </activation>
+      <properties>
+        <test.classes.optional>true</test.classes.optional>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skip>${test.classes.optional}</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -4,6 +4,9 @@
 suite_build() {
   local checked=$ROOT/target/.checked unchecked=()
   build_console
+  # If a check fails, the next command must rebuild the classes that are removed here.
+  rm -f "$STACK_STAMP" "$ROOT/data-plane/target/.stamp"
+  remove_stale_test_classes
   # The compiler skips classes that are up to date, so those of a build without checks would never be checked.
   [ ! -e "$checked" ] || unchecked=(-newer "$checked")
   find "$ROOT" -name node_modules -prune -o -path '*/target/*classes/*.class' "${unchecked[@]}" -print0 | xargs -0 -r rm -f
@@ -17,8 +20,7 @@ suite_build() {
 
 # Builds without checks. Unlike ./penstock build, it also notices a changed test.
 suite_compile() {
-  local stamp=$ROOT/local-stack/target/.stamp
-  if [ -n "$(find "$ROOT" -name node_modules -prune -o -path '*/src/test/*' -newer "$stamp" -print -quit 2>/dev/null)" ]; then rm "$stamp"; fi
+  expire_build
   build_all
 }
 

@@ -45,11 +45,13 @@ lint_examples() (
   rm -r java/target
 )
 
+suite_console-lint() { (cd "$ROOT/web-console" && npm run api:check && npm run typecheck && npm run lint); }
+
 suite_lint() {
   install_console_packages
   (cd "$ROOT" && files_to_lint '*.sh' | xargs -r -d '\n' shellcheck -x) || die "shellcheck found faults"
   run_prettier --check || die "not formatted: run ./penstock fmt"
-  # The console's own files are linted by its `npm test`.
+  # The console's own files are linted by console-lint.
   (cd "$ROOT/tests" && files_to_lint 'tests/e2e/*.ts' 'tests/e2e/applications/*.mjs' | sed 's|^tests/||' |
     xargs -r -d '\n' ../web-console/scripts/tool.sh eslint --max-warnings 0 --config ../web-console/eslint.config.js) ||
     die "ESLint found faults in the journeys"

@@ -250,13 +250,14 @@ require() {
 suite_tools() {
   case $1 in
     lint) echo java maven node go python git shellcheck ;;
-    console-unit) echo node ;;
+    console-lint | console-unit) echo node ;;
     console-browser) echo node chromium ;;
     provider | provider-core) echo go terraform ;;
     build) echo java maven node ;;
     *) echo java maven node go kill openssl ;;
   esac
   case $1 in
+    unit-services) echo git ;;
     journey) echo chromium terraform ;;
     services) echo mosquitto ;;
     acceptance | terraform) echo terraform ;;

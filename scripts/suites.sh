@@ -11,7 +11,7 @@ suite_provider-core() {
   need_go; install_terraform
   names=$(suite_selectors provider-core go)
   cd "$ROOT/terraform"
-  "$GO" test -vet=off -count=1 $("$GO" list ./... | grep -vE '/(provider|acceptance)$')
+  "$GO" test -vet=off -count=1 -v $("$GO" list ./... | grep -vE '/(provider|acceptance)$')
   TF_ACC= TF_ACC_TERRAFORM_PATH=$TERRAFORM "$GO" test -vet=off -count=1 -v -run "^(${names//,/|})\$" ./internal/provider ./acceptance
 }
 
@@ -29,7 +29,7 @@ provider_gates() {
 # $1: the Terraform to test with; default the newest. provider_gates runs vet.
 provider_unit() {
   install_terraform
-  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -vet=off -count=1 -timeout 30m ./...)
+  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -vet=off -count=1 -v -timeout 30m ./...)
 }
 
 # Checks that the provider's pages match its schemas. It generates them in a copy, because newer pages would make
@@ -109,7 +109,7 @@ on_a_stack() {
 # The provider with a real Terraform against the stack of PENSTOCK_ENDPOINT. $1: the Terraform; the rest goes to go test.
 acceptance() {
   local terraform=$1; shift
-  (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$terraform "$GO" test -vet=off -count=1 -timeout 60m -parallel 4 "$@" ./acceptance/...)
+  (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$terraform "$GO" test -vet=off -count=1 -v -timeout 60m -parallel 4 "$@" ./acceptance/...)
 }
 
 # They wait for processes most of the time: two classes at a time.
@@ -131,7 +131,7 @@ suite_wire-core() {
 # In a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
 suite_faults() {
   local apart=
-  short_lived_nodes; install_go_tools; install_fault_tools; need_installed; need_maven
+  short_lived_nodes; install_go_tools; install_fault_tools; need_maven
   [ "$(id -u)" != 0 ] || apart="unshare -m --propagation private"
   (cd "$ROOT" && $apart "$MAVEN" -B --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=faults -Dtest.excluded.tags=bench \
     -Dpenstock.crash.cycles=8 -Dpenstock.flips=10 -Dpenstock.chaos.seconds=15 -pl "$(tagged_modules faults)" surefire:test)
@@ -173,7 +173,7 @@ has_networks() {
   unshare -n -m sh -c 'ip link add penstock0 type veth peer name penstock1 && ip link set penstock0 up && nft add table inet penstock' >&2
 }
 
-suite_console-unit() { (cd "$ROOT/web-console" && npm test); }
+suite_console-unit() { (cd "$ROOT/web-console" && npm run unit); }
 
 suite_console-browser() { (cd "$ROOT/web-console" && npx playwright test --project=journeys); }
 
@@ -245,14 +245,10 @@ raw_suite() {
   export MAVEN_ARGS="-Dtest.seed=$TEST_SEED -Dtest.sample=${TEST_SAMPLE:-1} ${MAVEN_ARGS:-}"
   tune_jvms
   if needs_build "$1"; then need_java; fi
+  # `up` compiles no tests.
+  if needs_build "$1" && [ ! -e "$ALL_STAMP" ]; then build_all; fi
   case $1 in
     deploy:*) suite_deploy "${1#*:}" ;;
     *) declare -F "suite_$1" >/dev/null || usage_error "there is no suite \"$1\""; "suite_$1" ;;
   esac
-}
-
-# Tagged suites run on what the build compiled.
-need_installed() {
-  [ -d "$ROOT/data-plane/server/target/test-classes" ] || mvn_run -q -Dquick -DskipTests install
-  build_server
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: reads scripts/tiers.txt and chooses the suites of a run.
 
-SHARDS=8
+SHARDS=13
 
 # Prints the rows of a section of the table, without spaces around the cells. $1: the section.
 table_rows() {
@@ -14,8 +14,8 @@ suite_cell() { table_rows suites | awk -F'|' -v name="${1%%:*}" -v column="$2" '
 # $1: a pattern for the tiers, such as 'default|1'.
 tier_suites() { table_rows suites | awk -F'|' -v tiers="(^| )($1)( |\$)" '$2 ~ tiers { print $1 }'; }
 
-# The tier in which a suite runs now: the shard of this run, or else its first. $1: the suite.
-running_tier() { echo "${RUNNING_SHARD:-$(suite_cell "$1" 2 | cut -d' ' -f1)}"; }
+# The tier in which a suite runs now: the shard of this run, or else its first. Checks may run beside the default tier. $1: the suite.
+running_tier() { echo "${RUNNING_SHARD:-$(suite_cell "$1" 2 | cut -d' ' -f1 | sed s/check/default/)}"; }
 
 # Prints which part of a suite this run takes, such as 2/3. Outside a shard it is 1/1. $1: the suite.
 suite_part() {
@@ -64,7 +64,7 @@ suites_for_paths() {
         if [[ $path == $pattern ]]; then echo "$suites" && continue 3; fi
       done
     done <<<"$rows"
-    tier_suites 'default|[0-9]'
+    tier_suites 'check|default|[0-9]+'
   done | tr ' ' '\n' | sort -u
 }
 
@@ -87,7 +87,7 @@ choose_seed_and_shard() {
   TEST_SEED=${TEST_SEED:-$((16#${commit:0:8} % 1000000))}
   TEST_SHARD=${TEST_SHARD:-$((16#${commit:0:8} / 1000000 % SHARDS + 1))}
   [[ $TEST_SEED =~ ^[0-9]{1,6}$ ]] || usage_error "TEST_SEED is \"$TEST_SEED\", but must be a number from 0 to 999999"
-  [[ $TEST_SHARD =~ ^[1-$SHARDS]$ ]] || usage_error "the shard is \"$TEST_SHARD\", but must be a number from 1 to $SHARDS"
+  [[ $TEST_SHARD =~ ^[1-9][0-9]?$ && $TEST_SHARD -le $SHARDS ]] || usage_error "the shard is \"$TEST_SHARD\", but must be a number from 1 to $SHARDS"
   # Java would read a leading zero as octal.
   export TEST_SEED=$((10#$TEST_SEED))
 }

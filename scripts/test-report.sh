@@ -7,14 +7,40 @@ duration() { printf '%d min %02d s' $(($1 / 60)) $(($1 % 60)); }
 suite_log() { printf '%s' "$LOGS/${1/:/-}.log"; }
 plain_log() { sed $'s/\e\\[[0-9;]*m//g' "$(suite_log "$1")"; }
 
-# $1: a suite; $2: passed, FAILED or left out; $3: its seconds; $4: its seconds of processor time.
-suite_line() { say "$(printf '  %-8s %-17s %11s  (processor %s)' "$2" "$1" "$(duration "$3")" "$(duration "$4")")"; }
+# Prints how many tests a suite has run so far, from the output of Surefire, Vitest, Playwright and Go. Skipped tests do not count.
+count_tests() {
+  plain_log "$1" | awk '
+    # Surefire prints a line for each class, then the sum of the module.
+    /^\[[A-Z]+\] Tests run: / { if (/ -- in /) classes += $4 - $10; else { total += $4 - $10; classes = 0 } }
+    /^ +Tests +[0-9]/ { for (i = 3; i <= NF; i++) if ($i ~ /^(passed|failed)$/) total += $(i - 1) }
+    /^ +(✓|✘) +[0-9]+ .*›/ || /^--- (PASS|FAIL): / { total++ }
+    END { print total + classes }'
+}
+
+# Prints a phrase such as " with 12 tests", or nothing for none. $1: the number.
+with_tests() {
+  case $1 in
+    0) ;;
+    1) echo ' with 1 test' ;;
+    *) echo " with $1 tests" ;;
+  esac
+}
+
+# $1: a suite; $2: passed or FAILED; $3: its seconds; $4: its seconds of processor time; $5: its number of tests.
+suite_line() { say "$(printf '  %-8s %-17s %11s  (processor %s)' "$2" "$1" "$(duration "$3")" "$(duration "$4")")$(with_tests "$5")"; }
+
+# $1: the number of waiting suites; the rest are the running ones.
+progress_line() {
+  local suite running=''
+  for suite in "${@:2}"; do running+=", $suite$(with_tests "$(count_tests "$suite")")"; done
+  say "  … $(duration "$SECONDS"): running${running#,}; $1 waiting"
+}
 
 # Prints a failed suite's output from its first failure on, without Maven's progress and the stack frames of libraries.
 show_failure() {
   local output failure
-  output=$(plain_log "$1" | awk '!/^[[:space:]]*(at |$)/ || /at (io\.penstock|.*\.ts:)/' | cut -c1-1000)
-  failure=$(sed -nE '/^\[ERROR\]|^ +1\) |^ *(--- )?FAIL|^panic:/,$p' <<<"$output" | sed '/^\[INFO\]/d')
+  output=$(plain_log "$1" | awk '!/^[[:space:]]*(at |=== [A-Z]+ |--- (PASS|SKIP)|$)/ || /at (io\.penstock|.*\.ts:)/' | cut -c1-1000)
+  failure=$(sed -nE '/^\[ERROR\]|^ +1\) |^ *(--- )?FAIL|^ +[a-z_]+\.go:[0-9]+: |^panic:/,$p' <<<"$output" | sed '/^\[INFO\]/d')
   say ''
   say "--- $1 failed. Its whole output is in $(suite_log "$1")"
   if [ -z "$failure" ]; then
@@ -41,7 +67,8 @@ slowest_tests() {
 # Prints the command that runs these suites with this run's seed. $1: the suites.
 repeat_command() { echo "TEST_SEED=$TEST_SEED ./penstock test $(xargs <<<"${1/compile/build}")"; }
 
-# Prints the failures and the last lines of a run, and fails if a suite did. $1: the passed suites; $2: the failed ones.
+# Prints the failures and the last lines of a run, and fails if a suite did. $1: the passed suites; $2: the failed ones;
+# $3: the number of tests.
 finish_run() {
   local passed=$1 failed=$2 suite omitted=nothing
   for suite in $failed; do show_failure "$suite"; done
@@ -51,6 +78,6 @@ finish_run() {
   say "Logs are in $LOGS"
   say "Suites: $(wc -w <<<"$passed") passed, $(wc -w <<<"$failed") failed"
   [ -z "$2" ] || say "To repeat: $(repeat_command "$2")"
-  [ -z "$failed" ] || die "failed after $(duration "$SECONDS"):$failed. Left out: ${omitted//;/; }."
-  say "Passed after $(duration "$SECONDS"). Left out: ${omitted//;/; }."
+  [ -z "$failed" ] || die "failed after $(duration "$SECONDS")$(with_tests "$3"):$failed. Left out: ${omitted//;/; }."
+  say "Passed after $(duration "$SECONDS")$(with_tests "$3"). Left out: ${omitted//;/; }."
 }

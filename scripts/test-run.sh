@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# Sourced by ./penstock: the command `test`. It chooses suites, installs their tools and runs them two at a time.
+# Sourced by ./penstock: the commands `test` and `check`. They choose suites, install their tools and run them two at a time.
 # shellcheck source=scripts/test-plan.sh
 . "$ROOT/scripts/test-plan.sh"
 # shellcheck source=scripts/test-report.sh
 . "$ROOT/scripts/test-report.sh"
 
 LANES=2
+PROGRESS_SECONDS=30
 # The default command runs one in this many of the generated cases.
 SAMPLE=16
 
@@ -13,8 +14,8 @@ test_help() {
   cat <<'HELP'
 Usage: ./penstock test                  the default tier: every module, and four journeys on a real stack
        ./penstock test changed [REF]    what the changes since REF select; by default since the upstream branch or main
-       ./penstock test shard [1-8]      a part of the other suites; CI runs one after the default tier
-       ./penstock test all              everything; deploy needs root
+       ./penstock test shard [1-13]     a part of the other suites; CI runs one after the default tier
+       ./penstock test all              everything, with the suites of ./penstock check; deploy needs root
        ./penstock test SUITE ...        these suites; deploy:NAME is the part tests/deploy/NAME.sh
 
   --from SUITE   leaves out the suites before this one, to resume a run
@@ -25,8 +26,8 @@ The commit chooses the seed and the shard; TEST_SEED and TEST_SHARD set them. On
 A suite or test that lacks a tool or a right is left out and named in the last line. With CI=true it fails the run.
 
 HELP
-  table_rows suites | awk -F'|' '{ printf "  %-16s %-12s %s\n", $1, ($2 ~ /^[0-9]/ ? "shard " $2 : $2), $5 }'
-  table_rows groups | awk -F'|' '{ printf "  %-16s %-8s %s\n", $1, "group", $2 }'
+  table_rows suites | awk -F'|' '{ printf "  %-16s %-13s %s\n", $1, ($2 ~ /^[0-9]/ ? "shard " $2 : $2), $5 }'
+  table_rows groups | awk -F'|' '{ printf "  %-16s %-13s %s\n", $1, "group", $2 }'
 }
 
 # Prints the suites that the command line asks for.
@@ -90,6 +91,7 @@ start_suites() {
     if [[ "$FAILED " =~ \ (build|compile)\  ]] && needs_build "$suite"; then
       echo "$suite (the build failed)" >>"$TEST_RUN/left-out"
     elif can_start "$suite" "${still[0]:-}"; then
+      : >"$(suite_log "$suite")"
       # With job control, the suite gets a process group of its own and does not ignore interrupts.
       set -m
       timed_suite "$suite" &
@@ -104,18 +106,20 @@ start_suites() {
 
 # Prints a line for each suite that has ended.
 collect_suites() {
-  local suite code seconds processor
+  local suite code seconds processor tests
   for suite in "${!RUNNING[@]}"; do
     if kill -0 "${RUNNING[$suite]}" 2>/dev/null; then continue; fi
     unset "RUNNING[$suite]"
     read -r code seconds processor 2>/dev/null <"$TEST_RUN/$suite.result" || code=1 seconds=0 processor=0
     slowest_tests "$suite" >"$LOGS/${suite/:/-}.slowest"
+    tests=$(count_tests "$suite")
+    TESTS=$((TESTS + tests))
     if [ "$code" = 0 ]; then
       PASSED+=" $suite"
-      suite_line "$suite" passed "$seconds" "$processor"
+      suite_line "$suite" passed "$seconds" "$processor" "$tests"
     else
       FAILED+=" $suite"
-      suite_line "$suite" FAILED "$seconds" "$processor"
+      suite_line "$suite" FAILED "$seconds" "$processor" "$tests"
     fi
   done
 }
@@ -134,23 +138,85 @@ interrupt_suites() {
   exit 130
 }
 
-# Arguments: the suites, in the order of the table.
-run_suites() {
-  local suite running
-  local -A RUNNING=()
-  local WAITING=("$@") PASSED='' FAILED=''
-  # Without the checked build, a plain one brings the classes up to date.
-  for suite in "$@"; do
-    if [ "$1" != build ] && needs_build "$suite"; then WAITING=(compile "$@"); fi
+# Waits until a suite has ended, and prints the progress meanwhile.
+await_suite() {
+  local running=${#RUNNING[@]} reported=$SECONDS
+  while [[ $running -gt 0 && ${#RUNNING[@]} -eq $running ]]; do
+    if [ $((SECONDS - reported)) -ge "$PROGRESS_SECONDS" ]; then
+      progress_line "${#WAITING[@]}" "${!RUNNING[@]}"
+      reported=$SECONDS
+    fi
+    sleep 0.2
+    collect_suites
   done
+}
+
+# Prints the build that suites need, if any: the checked one if it is among them, or else a plain one.
+build_for() {
+  local suite
+  [ "$1" != build ] || { echo build && return; }
+  for suite in "$@"; do
+    if needs_build "$suite"; then echo compile && return; fi
+  done
+}
+
+begin_run() {
+  declare -gA RUNNING=()
+  LOGS=$ROOT/target/test-logs
+  TEST_RUN=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
+  export TEST_RUN
+  # The build may still be running when the installation of a tool fails.
+  trap 'signal_suites TERM; wait; rm -rf "$TEST_RUN"' EXIT
+  mkdir -p "$LOGS" && touch "$TEST_RUN/started"
+}
+
+# $1: the suites, in the order of the table; $2: other suites whose tools to install.
+# shellcheck disable=SC2086 # lists of suites
+run_suites() {
+  local suites build WAITING=() PASSED='' FAILED='' TESTS=0
+  suites=$(runnable_suites $1)
+  build=$(build_for $suites)
+  say "Running $suites. Logs are in $LOGS"
+  # The build starts first, so that the other tools are installed beside it.
+  if [ -n "$build" ]; then
+    prepare_suites build
+    WAITING=("$build")
+    start_suites
+  fi
+  read -ra WAITING <<<"${suites#build}"
   trap interrupt_suites INT TERM HUP
+  prepare_suites $suites ${2:-}
+  collect_suites
   while [ $((${#WAITING[@]} + ${#RUNNING[@]})) -gt 0 ]; do
     start_suites
-    running=${#RUNNING[@]}
-    while [[ $running -gt 0 && ${#RUNNING[@]} -eq $running ]]; do sleep 0.2 && collect_suites; done
+    await_suite
   done
   trap - INT TERM HUP
-  finish_run "$PASSED" "$FAILED"
+  finish_run "$PASSED" "$FAILED" "$TESTS"
+}
+
+check_help() {
+  cat <<'HELP'
+Usage: ./penstock check [--with-test-tools]
+
+Runs the formatters, linters and type checks. ./penstock test reuses the Java build, and ./penstock test NAME runs one of these parts.
+
+HELP
+  table_rows suites | awk -F'|' '$2 == "check" { printf "  %-18s %s\n", $1, $5 }'
+  printf '\n  --with-test-tools  also installs the tools of the default tests and of the shard, during the build\n'
+}
+
+run_checks() {
+  local later=''
+  choose_seed_and_shard
+  case $* in
+    '') ;;
+    --with-test-tools) later=$(tier_suites "default|$TEST_SHARD") ;;
+    -h | --help) check_help && return ;;
+    *) say "penstock: check does not take \"$*\"; see ./penstock check --help" && exit 2 ;;
+  esac
+  begin_run
+  run_suites "$(tier_suites check)" "$later"
 }
 
 run_tests() {
@@ -188,16 +254,7 @@ run_tests() {
     shard) RUNNING_SHARD=$TEST_SHARD && say "Shard $TEST_SHARD of $SHARDS, seed $TEST_SEED." ;;
     *) say "Seed $TEST_SEED." ;;
   esac
-  LOGS=$ROOT/target/test-logs
-  TEST_RUN=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
-  export TEST_RUN
-  trap 'rm -rf "$TEST_RUN"' EXIT
-  mkdir -p "$LOGS" && touch "$TEST_RUN/started"
+  begin_run
   [ -z "$from" ] || echo "the suites before $from" >>"$TEST_RUN/left-out"
-  # shellcheck disable=SC2086 # a list of suites
-  suites=$(runnable_suites $suites)
-  read -ra words <<<"${suites//$'\n'/ }"
-  prepare_suites "${words[@]}"
-  say "Running ${words[*]}. Logs are in $LOGS"
-  run_suites "${words[@]}"
+  run_suites "$suites"
 }

@@ -13,6 +13,8 @@
   <properties>
     <!-- Test classes at a time: they wait for sockets and timers most of the time. -->
     <forkCount>2</forkCount>
+    <!-- Other modules depend on the test jar. -->
+    <test.classes.optional>false</test.classes.optional>
   </properties>
   <dependencies>
     <dependency>

@@ -10,6 +10,11 @@
   </parent>
   <artifactId>penstock-storage</artifactId>
   <name>Penstock storage: journal, stream stores, recovery</name>
+  <properties>
+    <!-- Other modules depend on the test jar. -->
+    <test.classes.optional>false</test.classes.optional>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>

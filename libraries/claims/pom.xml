@@ -10,6 +10,11 @@
   </parent>
   <artifactId>penstock-claims</artifactId>
   <name>Penstock claims: nkeys, NATS JWTs, credentials files</name>
+  <properties>
+    <!-- Other modules depend on the test jar. -->
+    <test.classes.optional>false</test.classes.optional>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -36,6 +36,7 @@ class TestCommandTest {
                 #!/bin/sh
                 echo "$3 seed=$TEST_SEED sample=${TEST_SAMPLE:-1}" >>"${0%/*}/ran"
                 echo "[INFO] progress of $3"
+                echo "$OUTPUT"
                 seq -f '[INFO] Tests run: 1, Time elapsed: 2 s -- in Class%gTest' "${CLASSES:-0}"
                 [ "$3" != "$FAILING" ] || { echo "[ERROR] expected 1 but was 2"; exit 1; }
                 """);
@@ -53,6 +54,40 @@ class TestCommandTest {
                 .doesNotContain("progress of");
         assertThat(output.lines().toList().getLast()).startsWith("failed after").endsWith(": wire. Left out: nothing.");
         assertThat(root.resolve("target/test-logs/wire.log")).content().contains("progress of wire");
+    }
+
+    @Test
+    void checkLintsAndTestDoesNot() throws Exception {
+        assertThat(run("export FAILING=console-lint; run_checks", 1)).containsPattern("FAILED +console-lint");
+        assertThat(ran()).map(line -> line.split(" ")[0]).containsExactlyInAnyOrder("build", "lint", "console-lint");
+
+        Files.delete(root.resolve("ran"));
+        run("run_tests", 0);
+        assertThat(ran())
+                .map(line -> line.split(" ")[0])
+                .contains("compile", "console-unit", "unit-node", "unit-services", "journey", "provider-core")
+                .doesNotContain("build", "lint", "console-lint");
+    }
+
+    @Test
+    void showsProgressAndCountsTheTestsOfEveryRunner() throws Exception {
+        Files.writeString(root.resolve("output"), """
+                [WARNING] Tests run: 1001, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 2 s -- in ATest
+                [WARNING] Tests run: 1001, Failures: 0, Errors: 0, Skipped: 1
+                [INFO] Tests run: 200, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 2 s -- in BTest
+                 ✓ pure src/a.test.ts (30 tests) 5ms
+                 Test Files  1 passed (1)
+                      Tests  30 passed | 5 skipped (35)
+                  ✓   1 [journeys] › tests/journey.spec.ts:62:1 › signs up (1.0s)
+                --- PASS: TestLifecycle (1.00s)
+                    --- PASS: TestLifecycle/stream (1.00s)
+                --- SKIP: TestAccStream (0.00s)
+                """);
+
+        assertThat(run("export OUTPUT=$(<\"$ROOT/output\"); PROGRESS_SECONDS=0; run_tests provider lint", 0))
+                .containsPattern("running lint.*; 1 waiting")
+                .containsPattern("passed +provider .* with 1232 tests")
+                .endsWith(" with 2464 tests. Left out: nothing.\n");
     }
 
     @Test
@@ -75,7 +110,7 @@ class TestCommandTest {
         assertThat(ran()).isNotEmpty().allMatch(line -> line.contains("seed=42") && !line.endsWith("sample=1"));
 
         Files.delete(root.resolve("ran"));
-        assertThat(run("export TEST_SAMPLE=16; run_tests shard 6", 0)).startsWith("Shard 6 of 8, seed 0.");
+        assertThat(run("export TEST_SAMPLE=16; run_tests shard 9", 0)).startsWith("Shard 9 of 13, seed 0.");
         assertThat(ran()).contains("compile seed=0 sample=1", "generated seed=0 sample=1");
     }
 
@@ -95,7 +130,7 @@ class TestCommandTest {
         run("for name in " + released + "; do test -n \"$(resolve_suites $name)\"; done", 0);
         assertThat(run("run_tests wrie", 2)).contains("there is no suite \"wrie\"");
         assertThat(run("run_tests ''", 2)).contains("is empty");
-        assertThat(run("run_tests shard 9", 2)).contains("from 1 to 8");
+        assertThat(run("run_tests shard 14", 2)).contains("from 1 to 13");
     }
 
     @Test
@@ -105,7 +140,8 @@ class TestCommandTest {
                 . "$ROOT/scripts/suites.sh"
                 for suite in $(tier_suites '.*'); do declare -F "suite_$suite" || die "no function for $suite"; done
                 resolve_suites $(table_rows paths | cut -d'|' -f2)
-                [ "$(tier_suites 'default|[1-8]|extra')" = "$(tier_suites '.*')" ]
+                [ "$(tier_suites "check|default|$(seq -s'|' "$SHARDS")|extra")" = "$(tier_suites '.*')" ]
+                for shard in $(seq "$SHARDS"); do [ -n "$(tier_suites "$shard")" ]; done
                 """, 0);
     }
 
@@ -148,7 +184,7 @@ class TestCommandTest {
                 .doesNotContain("wire");
 
         Files.createFile(root.resolve("unknown"));
-        assertThat(run("run_tests changed --list", 0).lines()).contains("build", "e2e", "wire", "generated");
+        assertThat(run("run_tests changed --list", 0).lines()).contains("build", "e2e", "wire", "acceptance");
     }
 
     private List<String> ran() throws Exception {
