@@ -19,13 +19,7 @@ import { streamList } from './routes/stream-list';
 import { snapshotList } from './snapshots/route';
 import { profile, secondFactor, ssoFind, ssoStart } from './sign-in/routes';
 import { tabSearch } from './routes/tab-search';
-
-export interface Crumb {
-  text: string;
-  mono?: boolean;
-  /** The address has only an id, so the name of the page replaces the text once it is known. */
-  named?: boolean;
-}
+import type { Crumb } from './frame/crumb';
 
 declare module '@tanstack/react-router' {
   interface StaticDataRouteOption {

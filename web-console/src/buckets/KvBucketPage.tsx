@@ -11,7 +11,7 @@ import { count } from '../lib/format';
 import { natsCommand } from '../lib/shell';
 import { subjectProblem } from '../lib/subject';
 import { useDebounced } from '../lib/use-debounced';
-import type { KvSearch } from '../routes/buckets';
+import type { KvSearch } from './search';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { type Column, DataTable } from '../ui/DataTable';

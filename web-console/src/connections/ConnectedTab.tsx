@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { type Connection, type ConnectionQuery, useConnections } from './api';
 import { bytes, count, shortCount } from '../lib/format';
 import { subjectProblem } from '../lib/subject';
-import type { ConnectionsSearch } from '../routes/links';
+import type { ConnectionsSearch } from './search';
 import { Ago } from '../ui/Ago';
 import { Button, ButtonLink } from '../ui/Button';
 import { type Column, DataTable } from '../ui/DataTable';

@@ -1,6 +1,6 @@
 import { useConnections } from './api';
 import { plural } from '../lib/format';
-import type { ConnectionsSearch } from '../routes/links';
+import type { ConnectionsSearch } from './search';
 import { PageHead } from '../ui/Page';
 import { PageTabs } from '../ui/Tabs';
 import { AccessTab } from './AccessTab';

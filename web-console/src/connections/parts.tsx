@@ -2,7 +2,7 @@ import { useDebouncedCallback } from '@mantine/hooks';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useUsers } from '../api/queries';
-import type { ConnectionsSearch } from '../routes/links';
+import type { ConnectionsSearch } from './search';
 import { PlainField, SelectField } from '../ui/FormFields';
 import { Note } from '../ui/states';
 import './connections.css';

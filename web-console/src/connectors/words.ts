@@ -1,5 +1,8 @@
 import type { State } from '../ui/StateMark';
-import type { Connector, ConnectorType } from './api';
+import type { components } from '../api/schema';
+
+type Connector = components['schemas']['Connector'];
+type ConnectorType = Connector['type'];
 
 export const TYPES: Record<ConnectorType, string> = {
   kafka_in: 'From Kafka',

@@ -7,14 +7,14 @@ import { withManaged } from '../api/field';
 import { CONSUMER_FIELDS } from '../api/fields.gen';
 import { useConsumers, useRefresh, useStream } from '../api/queries';
 import { consumerCreateTabs } from '../lib/code-tabs';
-import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from './consumer-model';
+import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer, type ConsumerFormApi } from './consumer-model';
 import { Button, ButtonLink } from '../ui/Button';
 import { CodeTabs } from '../ui/Code';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { PageHead } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { noteDone } from '../ui/done-notes';
-import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
+import { ConsumerFields, consumerReasons } from './ConsumerFields';
 import { useDeadLetterStream } from './DeadLetterFields';
 import { allRead } from '../lib/typed/reading';
 

@@ -1,7 +1,6 @@
-import type { UseFormReturnType } from '@mantine/form';
 import type { ApiError } from '../api/error';
 import type { Stream } from '../api/types';
-import type { ConsumerForm } from './consumer-model';
+import type { ConsumerForm, ConsumerFormApi } from './consumer-model';
 import { textProps } from '../lib/form-input';
 import { count } from '../lib/format';
 import { subjectsOverlap } from '../lib/subject';
@@ -13,8 +12,6 @@ import { Acknowledgement, Lifetime, PullOrPush } from './ConsumerFieldsMore';
 import { PercentField, SequenceField, TimeField } from '../ui/TypedFields';
 import { TITLED_CONSUMER_FIELDS } from '../lib/titled-fields';
 import { TitledFields } from '../ui/TitledFields';
-
-export type ConsumerFormApi = UseFormReturnType<ConsumerForm & Record<string, unknown>>;
 
 const FIELD_OF: Record<string, keyof ConsumerForm> = {
   name: 'name',

@@ -1,8 +1,7 @@
-import { type ConsumerForm, consumerReadings } from './consumer-model';
+import { type ConsumerForm, consumerReadings, type ConsumerFormApi } from './consumer-model';
 import { Choice, Field } from '../ui/Field';
 import { CheckField, Locked, More, TextField } from '../ui/FormFields';
 import { SubjectInput } from '../streams/SubjectInput';
-import type { ConsumerFormApi } from './ConsumerFields';
 import { DeadLetterFields } from './DeadLetterFields';
 import { textProps, unitProps } from '../lib/form-input';
 import { CountField, DurationField, DurationsField, SizeField } from '../ui/TypedFields';

@@ -3,7 +3,7 @@ import { useCallback, useMemo, useRef } from 'react';
 import { consumerId, type ConsumerQuery, type ConsumerSummary, useConsumerSummaries } from '../api/health';
 import { count, plural } from '../lib/format';
 import { useDebounced } from '../lib/use-debounced';
-import type { ConsumersSearch } from '../routes/history';
+import type { ConsumersSearch } from './search';
 import { DataTable } from '../ui/DataTable';
 import { Views } from '../ui/Field';
 import { KeysHint } from '../ui/KeysHint';

@@ -4,11 +4,10 @@ import { useSetUpDeadLetters } from '../dead-letters/api';
 import { asApiError } from '../api/error';
 import { useStream, useStreams } from '../api/queries';
 import { useHere } from '../frame/here';
-import { deadLetterSubject } from './consumer-model';
+import { deadLetterSubject, type ConsumerFormApi } from './consumer-model';
 import { streamTaking } from '../lib/stream-words';
 import { useOpenRegions } from '../regions/api';
 import { TextField } from '../ui/FormFields';
-import type { ConsumerFormApi } from './ConsumerFields';
 
 const DEFAULT_DELIVERIES = '5';
 

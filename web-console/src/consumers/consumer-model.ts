@@ -1,3 +1,4 @@
+import type { UseFormReturnType } from '@mantine/form';
 import type { Consumer, ConsumerCreate } from '../api/types';
 import { durationWords, type FormUnit, toDuration } from '../lib/duration';
 import { count } from '../lib/format';
@@ -312,3 +313,5 @@ export function consumerSentence(form: ConsumerForm): string {
   const delayed = delays ? ` After a nak it waits ${durationsWords(delays)}.` : '';
   return `${at}${what}${to}. ${again}${tries}.${dead}${delayed}${out}${keyed}`;
 }
+
+export type ConsumerFormApi = UseFormReturnType<ConsumerForm & Record<string, unknown>>;

@@ -9,7 +9,7 @@ import { Button } from '../ui/Button';
 import { StateMark } from '../ui/StateMark';
 import { menuLook } from '../ui/menu-look';
 import { noteDone } from '../ui/done-notes';
-import type { Crumb } from '../router';
+import type { Crumb } from './crumb';
 import { signOut } from './session';
 
 function Breadcrumb({ place, pageName }: { place: React.ReactNode; pageName?: string }) {

@@ -3,7 +3,7 @@ import { type ExportFormat, exportMessages, MAX_EXPORT_BYTES, MAX_EXPORT_MESSAGE
 import { useWrite } from '../api/use-write';
 import { bytes, count, plural } from '../lib/format';
 import { saveFile } from '../lib/save-file';
-import type { StreamSearch } from '../routes/messages';
+import type { StreamSearch } from './search';
 import { noteDone } from '../ui/done-notes';
 import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';

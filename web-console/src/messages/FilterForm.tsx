@@ -1,6 +1,6 @@
 import { IconSearch } from '@tabler/icons-react';
 import { useState } from 'react';
-import type { MessageFilters } from '../routes/messages';
+import type { MessageFilters } from './search';
 import { subjectHint, subjectProblem } from '../lib/subject';
 import { Views } from '../ui/Field';
 import { StateMark } from '../ui/StateMark';

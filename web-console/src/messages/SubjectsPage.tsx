@@ -6,7 +6,7 @@ import { useDenied } from '../frame/permissions';
 import { emptyDraft } from './draft';
 import { natsCommand } from '../lib/shell';
 import { literalProblem } from '../lib/subject';
-import type { MessageFilters } from '../routes/messages';
+import type { MessageFilters } from './search';
 import { Button } from '../ui/Button';
 import { CopyButton } from '../ui/Copy';
 import { PageHead, Section } from '../ui/Page';

@@ -1,4 +1,4 @@
-import type { StreamSearch } from '../routes/messages';
+import type { StreamSearch } from './search';
 import { api, body } from '../api/client';
 import { useLiveInterval } from '../api/queries';
 import type { components } from '../api/schema';

@@ -5,7 +5,7 @@ import { readSequence } from '../lib/typed/count';
 import { problemOf, valueOf } from '../lib/typed/reading';
 import { readTime } from '../lib/typed/time';
 import { useNow } from '../lib/use-now';
-import type { StreamSearch } from '../routes/messages';
+import type { StreamSearch } from './search';
 import { Views } from '../ui/Field';
 import { useTyped } from './FilterForm';
 

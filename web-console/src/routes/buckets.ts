@@ -1,12 +1,7 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { textOf } from './messages';
 import { account } from './parents';
-
-export interface KvSearch {
-  q?: string;
-  key?: string;
-  watch?: true;
-}
+import type { KvSearch } from '../buckets/search';
 
 const kv = createRoute({ getParentRoute: () => account, path: '/kv', staticData: { crumb: { text: 'KV buckets' } } });
 const kvList = createRoute({

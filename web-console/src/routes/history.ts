@@ -1,12 +1,6 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account } from './parents';
-
-export interface ConsumersSearch {
-  q?: string;
-  view?: 'needs_look' | 'held';
-  /** As the API takes it; without it, trouble comes first. */
-  sort?: string;
-}
+import type { ConsumersSearch } from '../consumers/search';
 
 const consumerList = createRoute({
   getParentRoute: () => account,

@@ -1,32 +1,7 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account } from './parents';
 import { tabSearch } from './tab-search';
-
-const KEYS = [
-  'q',
-  'user',
-  'kind',
-  'login',
-  'subject',
-  'consumer',
-  'sort',
-  'type',
-  'connection',
-  'action',
-  'queue',
-] as const;
-
-export type ConnectionsSearch = { tab?: 'events' | 'check' } & Partial<Record<(typeof KEYS)[number], string>>;
-
-function connectionsSearch(search: Record<string, unknown>): ConnectionsSearch {
-  const found: ConnectionsSearch = search.tab === 'events' || search.tab === 'check' ? { tab: search.tab } : {};
-  for (const key of KEYS) {
-    const value = search[key];
-    // The router reads ?q=42 as a number.
-    if (['string', 'number', 'boolean'].includes(typeof value) && value !== '') found[key] = String(value);
-  }
-  return found;
-}
+import { connectionsSearch } from '../connections/search';
 
 const connections = createRoute({
   getParentRoute: () => account,

@@ -1,36 +1,6 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account, stream } from './parents';
-
-const TABS = [
-  'consumers',
-  'relations',
-  'metrics',
-  'subjects',
-  'schemas',
-  'schedules',
-  'counters',
-  'sharing',
-  'snapshots',
-  'config',
-  'history',
-] as const;
-const STARTS = ['live', 'first', 'sequence', 'time', 'subjects'] as const;
-
-export interface MessageFilters {
-  subject?: string;
-  /** A text to look for, or with `cel` an expression. */
-  q?: string;
-  cel?: true;
-}
-
-export interface StreamSearch extends MessageFilters {
-  tab?: (typeof TABS)[number];
-  from?: (typeof STARTS)[number];
-  seq?: string;
-  time?: string;
-  /** The sequence of the message in the viewer. */
-  message?: string;
-}
+import { type MessageFilters, STARTS, type StreamSearch, TABS } from '../messages/search';
 
 export const textOf = (given: unknown): string | undefined =>
   given === undefined || given === '' ? undefined : typeof given === 'string' ? given : JSON.stringify(given);

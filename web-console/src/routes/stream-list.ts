@@ -1,14 +1,6 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { streams } from './parents';
-
-const VIEWS = ['needs_look', 'workqueue', 'idle', 'buckets'] as const;
-
-export interface StreamsSearch {
-  q?: string;
-  view?: (typeof VIEWS)[number];
-  /** As the API takes it; without it, trouble comes first. */
-  sort?: string;
-}
+import { type StreamsSearch, VIEWS } from '../streams/search';
 
 export const streamList = createRoute({
   getParentRoute: () => streams,

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { Stream } from '../api/types';
 import { GuardedLink } from '../frame/GuardedLink';
 import { natsCommand } from '../lib/shell';
-import type { ConsumersSearch } from '../routes/history';
+import type { ConsumersSearch } from '../consumers/search';
 import { Command } from '../ui/Copy';
 import { Empty } from '../ui/states';
 import { ConsumerList } from '../consumers/ConsumerList';

@@ -11,7 +11,7 @@ import { count } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { natsCommand } from '../lib/shell';
 import { exampleSubject } from '../onboarding/snippets';
-import type { StreamSearch } from '../routes/messages';
+import type { StreamSearch } from '../messages/search';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';

@@ -19,7 +19,8 @@ import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { StreamAside } from './StreamAside';
-import { overlapOf, StreamFields, type StreamFormApi } from './StreamFields';
+import { overlapOf, StreamFields } from './StreamFields';
+import type { StreamFormApi } from './stream-form';
 
 const FIELD_OF: Record<string, keyof StreamForm> = {
   name: 'name',

@@ -17,10 +17,11 @@ import { Loading } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { StreamAside } from './StreamAside';
 import { formReasons } from './StreamCreatePage';
-import { overlapOf, StreamFields, type StreamFormApi } from './StreamFields';
+import { overlapOf, StreamFields } from './StreamFields';
 import { useDryRun } from '../api/use-dry-run';
 import { removalOf } from '../lib/removal';
 import { ConfirmEdit, type PendingEdit } from './ConfirmEdit';
+import type { StreamFormApi } from './stream-form';
 
 export function StreamEditPage() {
   const { account, stream: name } = useParams({ from: '/accounts/$account/streams/$stream/edit' });

@@ -1,8 +1,7 @@
-import type { UseFormReturnType } from '@mantine/form';
 import { Link } from '@tanstack/react-router';
 import type { Stream } from '../api/types';
 import { textProps, unitProps } from '../lib/form-input';
-import type { StreamForm } from './stream-form';
+import type { StreamForm, StreamFormApi } from './stream-form';
 import { subjectsOverlap } from '../lib/subject';
 import { Button } from '../ui/Button';
 import { Choice, Field } from '../ui/Field';
@@ -14,8 +13,6 @@ import { CountField, DurationField, SizeField } from '../ui/TypedFields';
 import { OriginFields, setOrigins } from '../origins/OriginFields';
 import { TITLED_STREAM_FIELDS } from '../lib/titled-fields';
 import { TitledFields } from '../ui/TitledFields';
-
-export type StreamFormApi = UseFormReturnType<StreamForm & Record<string, unknown>>;
 
 interface Props {
   form: StreamFormApi;

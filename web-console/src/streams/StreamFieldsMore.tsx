@@ -1,10 +1,9 @@
 import { textProps, unitProps } from '../lib/form-input';
-import type { StreamForm } from './stream-form';
+import type { StreamForm, StreamFormApi } from './stream-form';
 import { RegionField } from '../regions/RegionField';
 import { Choice } from '../ui/Field';
 import { CheckField, Locked, More, TextField } from '../ui/FormFields';
 import { MediumField, NodeTagsField, ReplicasField } from './SharedFields';
-import type { StreamFormApi } from './StreamFields';
 import { CountField, DurationField, SequenceField, SizeField } from '../ui/TypedFields';
 
 interface Props {

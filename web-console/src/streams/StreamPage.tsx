@@ -9,7 +9,7 @@ import { useStreamHealth } from '../api/health';
 import { useRefresh, useStream } from '../api/queries';
 import { useCluster } from '../api/resources';
 import type { Stream } from '../api/types';
-import type { StreamSearch } from '../routes/messages';
+import type { StreamSearch } from '../messages/search';
 import { streamAddCommand } from '../lib/code-tabs';
 import { bytes, count, dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';

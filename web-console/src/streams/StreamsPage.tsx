@@ -9,7 +9,7 @@ import { bytes, count, plural, shortCount } from '../lib/format';
 import { closest } from '../lib/subject';
 import { useDebounced } from '../lib/use-debounced';
 import { useOpenRegions } from '../regions/api';
-import type { StreamsSearch } from '../routes/stream-list';
+import type { StreamsSearch } from './search';
 import { Command } from '../ui/Copy';
 import { DataTable } from '../ui/DataTable';
 import { ErrorPanel } from '../ui/ErrorPanel';

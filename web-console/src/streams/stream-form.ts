@@ -1,3 +1,4 @@
+import type { UseFormReturnType } from '@mantine/form';
 import { durationWords, type FormUnit } from '../lib/duration';
 import { pairsProblem } from '../lib/pairs';
 import type { Replicas } from '../lib/replicas';
@@ -195,3 +196,5 @@ export function streamErrors(form: StreamForm): StreamErrors {
   if (local) note('localBytes', local < 1024 ? 'At least 1 KiB.' : archiveProblem(form));
   return errors;
 }
+
+export type StreamFormApi = UseFormReturnType<StreamForm & Record<string, unknown>>;

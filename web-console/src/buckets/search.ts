@@ -1,0 +1,5 @@
+export interface KvSearch {
+  q?: string;
+  key?: string;
+  watch?: true;
+}
