@@ -44,6 +44,43 @@ public record ConsumerSummary(
 
         Health health) {
 
+    public ConsumerSummary with(Health verdict) {
+        return with(this, verdict);
+    }
+
+    /** This configuration with the figures and health of a sample. */
+    public ConsumerSummary withFiguresOf(ConsumerSummary sampled) {
+        return with(sampled, sampled.health);
+    }
+
+    private ConsumerSummary with(ConsumerSummary figures, Health verdict) {
+        return new ConsumerSummary(
+                streamName,
+                name,
+                durable,
+                type,
+                ackPolicy,
+                filterSubjects,
+                deadLetterSubject,
+                figures.numPending,
+                figures.numAckPending,
+                maxAckPending,
+                figures.numRedelivered,
+                figures.numWaiting,
+                figures.lastDeliveredAt,
+                figures.lagMessages,
+                figures.lagSeconds,
+                figures.outRate,
+                figures.ackRate,
+                figures.redeliveryRate,
+                verdict);
+    }
+
+    /** Whether it is paused or on standby, even if a finding has made its state worse. */
+    public boolean held() {
+        return "paused".equals(health.reason()) || "standby".equals(health.reason());
+    }
+
     public SeriesKey key() {
         return new SeriesKey(streamName, name);
     }

@@ -20,7 +20,8 @@ public record Health(
         @Nullable
         @Doc("Null when steady. Consumers: a `stall_reason`, `behind`, `standby` or `redelivering`. Streams: "
                 + "`no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, "
-                + "`consumers`, `superseded` or `sealed`. New ones may be added.")
+                + "`consumers`, `superseded` or `sealed`. In summaries and relations, also the kind of an open "
+                + "finding. New ones may be added.")
         String reason,
 
         String message) {

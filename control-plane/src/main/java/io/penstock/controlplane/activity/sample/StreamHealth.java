@@ -31,25 +31,34 @@ public final class StreamHealth {
         return List.copyOf(found);
     }
 
-    /** The worst of its own problems and those of its consumers; its own come first among equals. */
+    /** The worst of its own problems and those of its consumers. */
     static Health of(StreamSample stream, List<Health> problems, List<Health> consumers) {
         if (stream.isSuperseded()) {
             return new Health(State.HELD, "superseded", "Replaced by its promoted mirror");
         }
+        Health untroubled = stream.info().isSealed() ? new Health(State.HELD, "sealed", "Sealed") : Health.STEADY;
+        return withConsumers(problems.isEmpty() ? untroubled : problems.getFirst(), consumers);
+    }
+
+    /** The stream's own health, unless that of a consumer is worse. */
+    public static Health withConsumers(Health own, List<Health> consumers) {
         List<State> troubled = consumers.stream()
                 .map(Health::state)
                 .filter(State::needsLook)
                 .sorted()
                 .toList();
-        if (!problems.isEmpty()
-                && (troubled.isEmpty() || problems.getFirst().state().compareTo(troubled.getFirst()) <= 0)) {
-            return problems.getFirst();
+        if (troubled.isEmpty() || own.state().compareTo(troubled.getFirst()) <= 0) {
+            return own;
         }
-        if (!troubled.isEmpty()) {
-            String who = troubled.size() == 1 ? "A consumer needs" : Health.count(troubled.size()) + " consumers need";
-            return new Health(troubled.getFirst(), "consumers", who + " a look");
-        }
-        return stream.info().isSealed() ? new Health(State.HELD, "sealed", "Sealed") : Health.STEADY;
+        String who = troubled.size() == 1 ? "A consumer needs" : Health.count(troubled.size()) + " consumers need";
+        return new Health(troubled.getFirst(), "consumers", who + " a look");
+    }
+
+    /** The health of a row without that of its consumers. */
+    public static Health own(StreamSummary row) {
+        return "consumers".equals(row.health().reason())
+                ? row.problems().stream().findFirst().orElse(Health.STEADY)
+                : row.health();
     }
 
     /** A replica that lags counts for the majority, but is no spare. */

@@ -59,4 +59,32 @@ public record StreamSummary(
         @Doc("What is wrong with the stream itself, worst first.")
         List<Health> problems) {
     public static final int MOST_SUBJECTS = 16;
+
+    public StreamSummary with(Health verdict, List<Health> ownProblems) {
+        return new StreamSummary(
+                name,
+                kind,
+                subjects,
+                subjectCount,
+                mirrorOf,
+                sourceCount,
+                retention,
+                maxAge,
+                maxBytes,
+                maxMsgs,
+                numReplicas,
+                cluster,
+                messages,
+                bytes,
+                lastTime,
+                consumerCount,
+                pausedConsumers,
+                lagMessages,
+                lagSeconds,
+                inRate,
+                outRate,
+                redeliveryRate,
+                verdict,
+                ownProblems);
+    }
 }

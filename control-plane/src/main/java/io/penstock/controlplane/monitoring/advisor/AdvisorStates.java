@@ -57,6 +57,15 @@ public class AdvisorStates {
                 .toList();
     }
 
+    /** The findings that the caller may read and nobody has dismissed, worst first. */
+    public List<Finding> open(Scope scope, String accountId) {
+        return entries(read(accountId)).stream()
+                .filter(entry -> entry.dismissal() == null)
+                .map(Review.Entry::finding)
+                .filter(finding -> scope.rights().allows(finding.kind().read(), scope.projectId()))
+                .toList();
+    }
+
     Review review(AdvisorStateEntity row) {
         return new Review(entries(row), json.read(row.trends, Review.Memory.class));
     }

@@ -121,7 +121,7 @@ final class ConsumerRules {
                         Evidence.span(setting, wait),
                         Evidence.span("p99 of ack latency", p99),
                         Evidence.count("Acks measured", latency.path("count").asLong()),
-                        Evidence.count("Timeouts in " + Figures.span(thresholds.window()), timeouts)),
+                        Evidence.affectedMessages("Timeouts in " + Figures.span(thresholds.window()), timeouts)),
                 "For long jobs, workers can send in-progress acks instead, or fetch smaller batches.",
                 fixes);
     }
@@ -214,7 +214,8 @@ final class ConsumerRules {
                 List.of(
                         Evidence.count("Redeliveries in " + Figures.span(thresholds.window()), redeliveries),
                         Evidence.count("Acks meanwhile", acks),
-                        Evidence.count("Messages being retried", consumer.info().numRedelivered())),
+                        Evidence.affectedMessages(
+                                "Messages being retried", consumer.info().numRedelivered())),
                 "Workers should nak with a delay what may work later, and terminate what never will.",
                 fixes);
     }
@@ -239,8 +240,8 @@ final class ConsumerRules {
         if (!canHaveDeadLetters()) {
             return Optional.empty();
         }
-        Evidence retried =
-                Evidence.count("Messages being retried", consumer.info().numRedelivered());
+        Evidence retried = Evidence.affectedMessages(
+                "Messages being retried", consumer.info().numRedelivered());
         if (maxDeliver() <= 0) {
             return finding(
                     FindingKind.NO_MAX_DELIVER,
@@ -322,7 +323,7 @@ final class ConsumerRules {
                         .formatted(Figures.span(idle), Figures.count(held, "message")),
                 List.of(
                         Evidence.span("Idle for", idle),
-                        Evidence.count("Messages held", held),
+                        Evidence.affectedMessages("Messages held", held),
                         Evidence.bytes("Stream size", stream.info().bytes())),
                 "If the consumer is still needed, start its worker instead.",
                 List.of(new Fix(

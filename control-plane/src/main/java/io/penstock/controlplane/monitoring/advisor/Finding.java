@@ -1,6 +1,8 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.activity.sample.Harm;
+import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.audit.Audit;
@@ -49,18 +51,44 @@ public record Finding(
             String label,
             double value,
             @Doc(values = {"count", "bytes", "seconds"}) String unit,
-            @Doc("The value for people.") String text) {
+            @Doc("The value for people.") String text,
+
+            @Doc("Whether it counts messages that wait or were lost. Their sum ranks the finding.")
+            boolean affected) {
+        static Evidence affectedMessages(String label, long count) {
+            return new Evidence(label, (double) count, "count", Figures.count(count), true);
+        }
+
         static Evidence count(String label, long count) {
-            return new Evidence(label, (double) count, "count", Figures.count(count));
+            return new Evidence(label, (double) count, "count", Figures.count(count), false);
         }
 
         static Evidence bytes(String label, long bytes) {
-            return new Evidence(label, (double) bytes, "bytes", Figures.bytes(bytes));
+            return new Evidence(label, (double) bytes, "bytes", Figures.bytes(bytes), false);
         }
 
         static Evidence span(String label, Duration span) {
-            return new Evidence(label, span.toMillis() / 1000.0, "seconds", Figures.span(span));
+            return new Evidence(label, span.toMillis() / 1000.0, "seconds", Figures.span(span), false);
         }
+    }
+
+    /** The finding as a list shows it. */
+    public Health health() {
+        Health.State state = switch (severity) {
+            case CRITICAL -> Health.State.FAULT;
+            case WARNING -> Health.State.WATCH;
+            case INFO -> Health.State.STEADY;
+        };
+        return new Health(state, kind.code(), title);
+    }
+
+    public Harm harm() {
+        return Harm.of(
+                health(),
+                evidence.stream()
+                        .filter(Evidence::affected)
+                        .mapToLong(one -> (long) one.value())
+                        .sum());
     }
 
     public String key() {

@@ -35,13 +35,15 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -172,17 +174,25 @@ public class FindingResource {
                             values = {"open", "dismissed"},
                             byDefault = "open")
                     String state,
+            @QueryParam("filter[stream]") @Doc("Only those on this stream and its consumers.") String stream,
+            @QueryParam("filter[consumer]") @Doc("Only those on consumers of this name.") String consumer,
+            @QueryParam("filter[id]") @Doc("Only those on this connector, edge site or issuance.") String id,
+            @QueryParam("filter[type]") @Doc("Only those whose target has this type.") String type,
             @Context UriInfo uri) {
         if (!List.of("open", "dismissed").contains(state)) {
             throw ProblemException.invalidQuery("filter[state]", "open or dismissed");
         }
-        List<AdvisorFinding> all =
+        Predicate<Target> wanted = filter(stream, (target, name) -> name.equals(target.stream()))
+                .and(filter(consumer, Target::isConsumer))
+                .and(filter(id, Target::belongsTo))
+                .and(ofType(type));
+        List<Review.Entry> all =
                 access.require(account, (scope, _) -> visible(scope, states.entries(states.read(account)))).stream()
                         .filter(entry -> "open".equals(state) == (entry.dismissal() == null))
-                        .map(FindingResource::view)
-                        .sorted(Comparator.comparing(FindingResource::position))
+                        .filter(entry -> wanted.test(entry.finding().target()))
                         .toList();
-        return paging.slice(paging.window(uri), all, FindingResource::position);
+        Paging.Page<Review.Entry> page = paging.slice(paging.window(uri), all, FindingResource::position);
+        return new Paging.Page<>(page.data().stream().map(FindingResource::view).toList(), page.page());
     }
 
     @GET
@@ -365,13 +375,21 @@ public class FindingResource {
                         "one of " + finding.fixes().stream().map(Fix::id).collect(Collectors.joining(", "))));
     }
 
-    private static String position(AdvisorFinding finding) {
-        String rank = switch (finding.severity()) {
-            case CRITICAL -> "0";
-            case WARNING -> "1";
-            case INFO -> "2";
-        };
-        return rank + Finding.key(finding.kind(), finding.target());
+    private static Predicate<Target> filter(String typed, BiPredicate<Target, String> matches) {
+        return target -> typed == null || typed.isBlank() || matches.test(target, typed.strip());
+    }
+
+    private static Predicate<Target> ofType(String typed) {
+        List<String> types =
+                Stream.of(Target.Type.values()).map(Target.Type::code).toList();
+        if (typed != null && !typed.isBlank() && !types.contains(typed.strip())) {
+            throw ProblemException.invalidQuery("filter[type]", "must be one of " + String.join(", ", types));
+        }
+        return filter(typed, (target, code) -> target.type().code().equals(code));
+    }
+
+    private static String position(Review.Entry entry) {
+        return entry.finding().harm().position() + entry.finding().key();
     }
 
     private static AdvisorFinding view(Review.Entry entry) {

@@ -170,7 +170,7 @@ final class HealthRules {
     }
 
     private static List<Evidence> lag(ConsumerSample consumer) {
-        Evidence waiting = Evidence.count("Messages waiting", consumer.lagMessages());
+        Evidence waiting = Evidence.affectedMessages("Messages waiting", consumer.lagMessages());
         return consumer.lag()
                 .map(lag -> List.of(Evidence.span("Lag", lag), waiting))
                 .orElse(List.of(waiting));

@@ -83,7 +83,7 @@ final class IncidentRules {
                 "Dead letters are waiting",
                 Figures.count(count, "message") + " failed, and nobody has redriven or discarded "
                         + (count == 1 ? "it." : "them."),
-                List.of(Evidence.count("Dead letters", count)),
+                List.of(Evidence.affectedMessages("Dead letters", count)),
                 "Remove the cause, then redrive or discard them under Dead letters.")));
         bySubject.values().forEach(consumers -> consumers.forEach(consumer -> unstored(consumer, verdicts)));
         if (!facts.deadLetters().complete()) {
@@ -103,7 +103,7 @@ final class IncidentRules {
                             target(consumer),
                             "Dead letters cannot be stored",
                             "The consumer holds " + Figures.count(waiting, "failed message") + ": " + error,
-                            List.of(Evidence.count("Not stored", waiting)),
+                            List.of(Evidence.affectedMessages("Not stored", waiting)),
                             "Give the dead-letter subject a stream with room. Until then the limits of their own stream can remove them."));
         } else if (waiting > 0 || !consumer.status().isObject()) {
             verdicts.undecided(FindingKind.DEAD_LETTERS_REFUSED, target(consumer), "");

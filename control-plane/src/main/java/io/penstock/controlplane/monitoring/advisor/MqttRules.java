@@ -32,7 +32,8 @@ final class MqttRules {
             if (drops.countedTwice()) {
                 notKept = recent;
             } else if (recent > 0) {
-                (drops.refusedOnArrival() ? refused : dropped).add(Evidence.count(drops.description(), recent));
+                (drops.refusedOnArrival() ? refused : dropped)
+                        .add(Evidence.affectedMessages(drops.description(), recent));
             }
         }
         String window = " in the last " + Figures.span(thresholds.window()) + ".";

@@ -87,7 +87,7 @@ final class RetentionRules {
                 target,
                 connector.map(name -> "The connector " + name).orElse("The consumer") + " is about to lose messages",
                 "At the recent rates, the stream's " + field + " reaches this consumer in about " + left + ".",
-                List.of(Evidence.span("Lag", lag), Evidence.count("Messages waiting", waiting)),
+                List.of(Evidence.span("Lag", lag), Evidence.affectedMessages("Messages waiting", waiting)),
                 (connector.isPresent() ? "Check the connector's page" : "Add workers") + ", or raise " + field
                         + " on the stream.",
                 List.of(),

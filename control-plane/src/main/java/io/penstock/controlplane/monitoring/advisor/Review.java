@@ -21,7 +21,7 @@ public record Review(List<Entry> entries, Memory memory) {
     static final Review NONE = new Review(List.of(), new Memory(false, Map.of(), Map.of()));
 
     static final Comparator<Entry> WORST_FIRST = Comparator.comparing(
-                    (Entry entry) -> entry.finding().severity())
+                    (Entry entry) -> entry.finding().harm())
             .thenComparing(entry -> entry.finding().key());
 
     /** Three for each consumer and each stream of the largest sample. */

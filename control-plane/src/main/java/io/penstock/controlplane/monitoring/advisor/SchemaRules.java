@@ -35,7 +35,7 @@ final class SchemaRules {
                 "Messages do not fit their schema",
                 Figures.count(recent, "message") + " failed the check in the last " + window + "."
                         + latest(schemas.at("/violations/0")),
-                List.of(Evidence.count("Violations in " + window, recent)),
+                List.of(Evidence.affectedMessages("Violations in " + window, recent)),
                 "Correct the publisher, or register the version that it uses. The stream's bindings list the recent violations.",
                 List.of(),
                 ""));

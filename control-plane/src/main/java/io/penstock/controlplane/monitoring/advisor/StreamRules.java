@@ -175,7 +175,7 @@ final class StreamRules {
                                 Figures.span(thresholds.window()),
                                 Figures.count(recent, "message"),
                                 last.map(this::reader).orElse("a consumer")),
-                withFill(Evidence.count("Dropped unread in " + Figures.span(thresholds.window()), recent)),
+                withFill(Evidence.affectedMessages("Dropped unread in " + Figures.span(thresholds.window()), recent)),
                 "More room only buys time if the consumer is slower than the publishers."
                         + (exact ? "" : " The count includes messages outside a consumer's filter."),
                 keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
@@ -194,7 +194,9 @@ final class StreamRules {
                 "Unread messages are expiring",
                 "In the last %s, max_age removed %s that a consumer had not received or acknowledged."
                         .formatted(window, Figures.count(expired, "message")),
-                List.of(Evidence.count("Expired unread in " + window, expired), Evidence.span("max_age", age)),
+                List.of(
+                        Evidence.affectedMessages("Expired unread in " + window, expired),
+                        Evidence.span("max_age", age)),
                 stream.consumers().stream()
                         .filter(one -> one.info().isDurable())
                         .max(Comparator.comparingLong(ConsumerSample::lagMessages))
@@ -242,7 +244,7 @@ final class StreamRules {
                 "Publishers lose messages without knowing",
                 "In the last %s the stream refused %s that asked for no acknowledgement."
                         .formatted(Figures.span(thresholds.window()), Figures.count(refused, "message")),
-                withFill(Evidence.count("Refused in " + Figures.span(thresholds.window()), refused)),
+                withFill(Evidence.affectedMessages("Refused in " + Figures.span(thresholds.window()), refused)),
                 (bounded ? "" : "Check the account's storage, max_msg_size and the limit for each subject. ")
                         + (archives() ? "A stream also refuses messages while its archive is full or behind. " : "")
                         + "Publish with JetStream, so that a publisher hears of a refusal and can retry.",

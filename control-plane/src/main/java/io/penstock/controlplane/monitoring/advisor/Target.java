@@ -1,6 +1,7 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -56,7 +57,7 @@ public record Target(
     }
 
     /** It has the account's type, because the previous release fails on an alert whose target has an unknown one. */
-    static Target ofConnector(String id, String name) {
+    public static Target ofConnector(String id, String name) {
         return new Target(Type.ACCOUNT, name, null, id);
     }
 
@@ -67,6 +68,15 @@ public record Target(
     /** Tells the target from the account's others, also after a rename. */
     public String key() {
         return type.code() + " " + (id != null ? id : stream + " " + name);
+    }
+
+    /** Whether this is the object with that id, or the consumer of that connector. */
+    boolean belongsTo(String objectId) {
+        return objectId.equals(id) || isConsumer(ConnectorNames.consumer(objectId));
+    }
+
+    boolean isConsumer(String consumer) {
+        return type == Type.CONSUMER && name.equals(consumer);
     }
 
     public String words() {

@@ -35,7 +35,7 @@ final class TrafficRules {
                     "Messages reached nobody",
                     "In the last %s, %s had no subscriber and no stream."
                             .formatted(window, Figures.count(unrouted, "message")),
-                    List.of(Evidence.count("Unrouted in " + window, unrouted)),
+                    List.of(Evidence.affectedMessages("Unrouted in " + window, unrouted)),
                     "If they must survive a subscriber's restart, store their subjects in a stream.",
                     List.of(),
                     ""));

@@ -1,20 +1,25 @@
 package io.penstock.controlplane.monitoring.relation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.sample.ConsumerSummary;
+import io.penstock.controlplane.activity.sample.Harm;
 import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.StreamSummary;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
+import io.penstock.controlplane.monitoring.advisor.Target;
 import io.penstock.controlplane.monitoring.relation.Relations.EdgeKind;
 import io.penstock.controlplane.monitoring.relation.Relations.NodeKind;
 import io.penstock.controlplane.monitoring.relation.Relations.RelationEdge;
 import io.penstock.controlplane.monitoring.relation.Relations.RelationNode;
+import io.penstock.controlplane.monitoring.summary.OpenFindings;
 import io.penstock.controlplane.provisioning.credential.DeviceSubjects.Device;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,18 +42,22 @@ final class Graph {
     private static final Health MISSING = new Health(Health.State.WATCH, "missing", "Deleted or not reachable");
 
     private final String focus;
+    private final OpenFindings findings;
+    private final Map<String, Harm> harms = new HashMap<>();
     private final Map<String, RelationNode> nodes = new LinkedHashMap<>();
     private final List<RelationEdge> edges = new ArrayList<>();
     private final Set<NodeKind> incomplete = EnumSet.noneOf(NodeKind.class);
     private final SubjectIndex subjects = new SubjectIndex();
 
     /** @param focus the stream whose relations are wanted, or null for all */
-    Graph(String focus) {
+    Graph(String focus, OpenFindings findings) {
         this.focus = focus;
+        this.findings = findings;
     }
 
-    void addStream(StreamInfo info, StreamSummary summary, Health health) {
+    void addStream(StreamInfo info, StreamSummary summary, Health measured) {
         String name = info.name();
+        Health health = ranked(streamId(name), findings.of(measured, 0, Target.ofStream(name)));
         NodeKind kind = NodeKind.valueOf(summary.kind().toUpperCase(Locale.ROOT));
         String shown = kind == NodeKind.STREAM ? name : StreamKind.of(name).name(name);
         RelationNode node = new RelationNode(
@@ -75,6 +84,17 @@ final class Graph {
         Double rate = sources.size() == 1 && info.subjects().isEmpty() ? copy.rate() : null;
         sources.forEach(
                 (id, configs) -> addOrigin(copy, EdgeKind.SOURCE, configs, states.getOrDefault(id, List.of()), rate));
+    }
+
+    void addRepublishing(StreamInfo info) {
+        Map<String, List<String>> byTarget = new TreeMap<>();
+        for (String subject : RepublishedSubjects.of(info)) {
+            storing(subject, NodeKind.STREAM)
+                    .forEach(target -> byTarget.computeIfAbsent(target, _ -> new ArrayList<>())
+                            .add(subject));
+        }
+        byTarget.remove(info.name());
+        byTarget.forEach((target, sent) -> link(stream(info.name()), stream(target), EdgeKind.REPUBLISH, sent));
     }
 
     private void addOrigin(
@@ -119,13 +139,18 @@ final class Graph {
      */
     void addConnector(String streamName, Connector connector, ConsumerSummary consumer, Double rate) {
         RelationNode stream = stream(streamName);
+        OpenFindings.Verdict verdict = findings.of(
+                health(connector.status().state()),
+                0,
+                Target.ofConnector(connector.id(), connector.name()),
+                Target.ofConsumer(streamName, ConnectorNames.consumer(connector.id())));
         RelationNode node = new RelationNode(
                 connector.id(),
                 NodeKind.CONNECTOR,
                 connector.name(),
                 streamName,
                 connector.type().wire(),
-                health(connector.status().state()),
+                ranked(connector.id(), verdict),
                 null);
         String lag = Objects.toString(connector.status().lag(), consumer == null ? null : consumer.lagMessages());
         if (connector.type().inbound()) {
@@ -157,13 +182,14 @@ final class Graph {
         if (stream == null) {
             return;
         }
+        String id = "consumer/" + consumer.key().text();
         RelationNode node = new RelationNode(
-                "consumer/" + consumer.key().text(),
+                id,
                 NodeKind.CONSUMER,
                 consumer.name(),
                 consumer.streamName(),
                 null,
-                consumer.health(),
+                ranked(id, findings.of(consumer)),
                 null);
         add(
                 stream,
@@ -255,8 +281,21 @@ final class Graph {
                 .collect(Collectors.toSet());
         List<RelationNode> shown = nodes.values().stream()
                 .filter(node -> unrelated || linked.contains(node.id()))
+                .sorted(Comparator.comparing(this::harm))
                 .toList();
         return new Relations(shown, List.copyOf(edges), sampledAt, hidden, List.copyOf(incomplete));
+    }
+
+    /** Notes the rank of a node that needs a look, and returns its health. */
+    private Health ranked(String id, OpenFindings.Verdict verdict) {
+        if (verdict.health().state().needsLook()) {
+            harms.put(id, verdict.harm());
+        }
+        return verdict.health();
+    }
+
+    private Harm harm(RelationNode node) {
+        return MISSING.equals(node.health()) ? Harm.of(MISSING, 0) : harms.getOrDefault(node.id(), Harm.NONE);
     }
 
     private Set<String> storing(String subject, NodeKind asker) {

@@ -10,11 +10,14 @@ import io.penstock.controlplane.activity.sample.SampleReader;
 import io.penstock.controlplane.activity.sample.SeriesKey;
 import io.penstock.controlplane.activity.sample.Snapshot;
 import io.penstock.controlplane.activity.sample.Snapshots;
+import io.penstock.controlplane.activity.sample.StreamHealth;
 import io.penstock.controlplane.activity.sample.StreamSummary;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
+import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
 import io.penstock.controlplane.monitoring.history.Samples;
 import io.penstock.controlplane.monitoring.relation.Relations.NodeKind;
+import io.penstock.controlplane.monitoring.summary.OpenFindings;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Durations;
@@ -31,13 +34,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reads an account's relations from the broker's list of streams, the database and the latest sample. Call it outside
- * any transaction.
+ * Reads an account's relations from the broker's lists and the database, with figures from the latest sample. Call it
+ * outside any transaction.
  */
 @ApplicationScoped
 class RelationReader {
     static final int MAX_STREAMS = 2_048;
     static final int MAX_DEVICES = 2_000;
+
+    /** Listing them takes at most one request each. */
+    static final int MAX_CONSUMERS = 512;
+
+    private static final SampleBounds WITH_CONSUMERS =
+            new SampleBounds(MAX_STREAMS, MAX_CONSUMERS, 0, SampleBounds.QUICK.time());
 
     /** Asks for no consumers or statuses, which would take a request for each stream. */
     private static final SampleBounds LIST_ONLY = new SampleBounds(MAX_STREAMS, 0, 0, SampleBounds.QUICK.time());
@@ -54,6 +63,7 @@ class RelationReader {
     private final Samples samples;
     private final ConnectorRows connectors;
     private final DeviceSubjects devices;
+    private final AdvisorStates advisor;
     private final Sql sql;
 
     RelationReader(
@@ -62,12 +72,14 @@ class RelationReader {
             Samples samples,
             ConnectorRows connectors,
             DeviceSubjects devices,
+            AdvisorStates advisor,
             Sql sql) {
         this.access = access;
         this.reader = reader;
         this.samples = samples;
         this.connectors = connectors;
         this.devices = devices;
+        this.advisor = advisor;
         this.sql = sql;
     }
 
@@ -80,29 +92,37 @@ class RelationReader {
                 .toList();
         samples.wake(scope.orgId(), account);
         Optional<Snapshot> stored = samples.latest(scope.orgId(), account);
-        Sample listed = reader.streams(scope.orgId(), account, LIST_ONLY);
+        Sample listed = reader.streams(scope.orgId(), account, device == null ? WITH_CONSUMERS : LIST_ONLY);
+        OpenFindings findings = access.require(account, (caller, _) -> new OpenFindings(advisor.open(caller, account)));
 
-        Graph graph = new Graph(stream);
+        Graph graph = new Graph(stream, findings);
         List<StreamSummary> summaries = Snapshots.between(listed, stored).streams();
         Map<String, Health> stalled = stalledCopies(stored);
         for (int i = 0; i < summaries.size(); i++) {
             StreamSummary one = summaries.get(i);
-            graph.addStream(listed.streams().get(i).info(), one, stalled.getOrDefault(one.name(), one.health()));
+            graph.addStream(
+                    listed.streams().get(i).info(), one, stalled.getOrDefault(one.name(), StreamHealth.own(one)));
         }
         if (!listed.streamsComplete()) {
             graph.markIncomplete(NodeKind.STREAM);
         }
         if (device == null) {
-            Map<String, ConsumerSummary> consumers = durableConsumers(stored);
+            CurrentConsumers current = new CurrentConsumers(stored);
+            current.add(listed);
+            if (stream != null && current.lacks(stream)) {
+                current.add(reader.stream(account, stream, WITH_CONSUMERS));
+            }
+            Map<String, ConsumerSummary> consumers = durableConsumers(current, findings);
             if (!hidden.contains(NodeKind.CONNECTOR)) {
                 addConnectors(graph, account, stored, consumers);
             }
             listed.streams().forEach(one -> graph.addOrigins(one.info()));
+            listed.streams().forEach(one -> graph.addRepublishing(one.info()));
             addSchedules(graph, account, stream);
             addBindings(graph, account, stream);
             if (!hidden.contains(NodeKind.CONSUMER)) {
                 consumers.values().forEach(graph::addConsumer);
-                if (!stored.map(Snapshot::complete).orElse(listed.consumerTotal() == 0)) {
+                if (!current.complete()) {
                     graph.markIncomplete(NodeKind.CONSUMER);
                 }
             }
@@ -122,11 +142,14 @@ class RelationReader {
     }
 
     /** Those in trouble come first, in case the bound on edges cuts the list. */
-    private static Map<String, ConsumerSummary> durableConsumers(Optional<Snapshot> stored) {
+    private static Map<String, ConsumerSummary> durableConsumers(CurrentConsumers current, OpenFindings findings) {
         Map<String, ConsumerSummary> found = new LinkedHashMap<>();
-        stored.map(Snapshot::consumers).orElse(List.of()).stream()
+        current.all()
                 .filter(ConsumerSummary::durable)
-                .sorted(Comparator.comparing(consumer -> consumer.health().state()))
+                .sorted(Comparator.comparing((ConsumerSummary row) ->
+                                findings.of(row).health().state())
+                        .thenComparing(ConsumerSummary::streamName)
+                        .thenComparing(ConsumerSummary::name))
                 .forEach(consumer -> found.put(consumer.key().text(), consumer));
         return found;
     }

@@ -32,8 +32,10 @@ public class RelationResource {
             id = "getRelations",
             summary = "Show what feeds the streams and what uses them",
             description = "Reads at most " + RelationReader.MAX_STREAMS + " streams and " + RelationReader.MAX_DEVICES
-                    + " devices, and returns at most " + Graph.MAX_EDGES + " edges. Durable consumers come from the"
-                    + " account's latest sample and need `consumers:read`. Connectors need `connectors:read`, and"
+                    + " devices, and returns at most " + Graph.MAX_EDGES + " edges. Durable consumers need"
+                    + " `consumers:read`; those beyond " + RelationReader.MAX_CONSUMERS
+                    + " come from the latest sample."
+                    + " Connectors need `connectors:read`, and"
                     + " devices `credentials:read`.")
     public Relations get(
             @PathParam("account") String account,

@@ -12,10 +12,12 @@ import java.util.Locale;
 /** An account's streams and their neighbours, as a graph. */
 @Schema
 public record Relations(
+        @Doc("Those that need a look come first, the worst at the top.")
         List<RelationNode> nodes,
+
         List<RelationEdge> edges,
 
-        @Nullable @Doc("The time of the sample that has the consumers. Null before the first one.")
+        @Nullable @Doc("The time of the sample that has the consumers' figures. Null before the first one.")
         Instant sampledAt,
 
         @Doc("Kinds that are left out because the caller may not read them.")
@@ -50,7 +52,8 @@ public record Relations(
         CONSUMER,
         DEAD_LETTERS,
         SCHEMA,
-        SNAPSHOTS;
+        SNAPSHOTS,
+        REPUBLISH;
 
         @JsonValue
         public String code() {

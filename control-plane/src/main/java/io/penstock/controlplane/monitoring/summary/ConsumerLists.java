@@ -19,35 +19,32 @@ final class ConsumerLists {
     private static final Order.Key<ConsumerSummary> LAG_MESSAGES =
             Order.by((ConsumerSummary row) -> Order.count(row.lagMessages()));
 
-    private static final Comparator<ConsumerSummary> WORST_FIRST = Comparator.comparing(
-                    (ConsumerSummary row) -> row.health().state())
-            .thenComparing(LAG_MESSAGES.comparator(true));
-
-    private static final Order<ConsumerSummary> ORDER = new Order<>(
-            Map.of(
-                    "health", Order.by(WORST_FIRST),
-                    "name", Order.by(BY_NAME),
-                    "stream_name", Order.by(ConsumerSummary::streamName),
-                    "lag_messages", LAG_MESSAGES,
-                    "lag_seconds", Order.by(ConsumerSummary::lagSeconds),
-                    "num_ack_pending", Order.by(ConsumerSummary::numAckPending),
-                    "num_redelivered", Order.by(ConsumerSummary::numRedelivered),
-                    "out_rate", Order.by(ConsumerSummary::outRate),
-                    "last_delivered_at", Order.by(ConsumerSummary::lastDeliveredAt)),
-            BY_NAME);
-
     private ConsumerLists() {}
 
-    static Comparator<ConsumerSummary> order(String sort) {
-        return ORDER.of(sort);
+    static Comparator<ConsumerSummary> order(String sort, RankedRows rows) {
+        Order<ConsumerSummary> order = new Order<>(
+                Map.of(
+                        "health", Order.by(rows::ofConsumer),
+                        "name", Order.by(BY_NAME),
+                        "stream_name", Order.by(ConsumerSummary::streamName),
+                        "lag_messages", LAG_MESSAGES,
+                        "lag_seconds", Order.by(ConsumerSummary::lagSeconds),
+                        "num_ack_pending", Order.by(ConsumerSummary::numAckPending),
+                        "num_redelivered", Order.by(ConsumerSummary::numRedelivered),
+                        "out_rate", Order.by(ConsumerSummary::outRate),
+                        "last_delivered_at", Order.by(ConsumerSummary::lastDeliveredAt)),
+                BY_NAME);
+        return order.of(sort);
     }
 
     /** {@code health} is a state, {@code needs_look} or null. */
     static Predicate<ConsumerSummary> matching(String health, String text) {
         Predicate<Health.State> state = state(health);
         Predicate<Stream<String>> contains = StreamLists.containing(text);
-        return row -> state.test(row.health().state())
-                && contains.test(Stream.concat(Stream.of(row.name(), row.streamName()), row.filterSubjects().stream()));
+        return row ->
+                ("held".equals(health) ? row.held() : state.test(row.health().state()))
+                        && contains.test(
+                                Stream.concat(Stream.of(row.name(), row.streamName()), row.filterSubjects().stream()));
     }
 
     private static Predicate<Health.State> state(String wanted) {

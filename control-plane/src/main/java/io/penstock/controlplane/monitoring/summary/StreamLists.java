@@ -18,19 +18,6 @@ final class StreamLists {
                     StreamSummary::name, String.CASE_INSENSITIVE_ORDER)
             .thenComparing(StreamSummary::name);
 
-    private static final Order<StreamSummary> ORDER = new Order<>(
-            Map.of(
-                    "health", Order.by((StreamSummary row) -> row.health().state()),
-                    "name", Order.by(BY_NAME),
-                    "messages", Order.by((StreamSummary row) -> Order.count(row.messages())),
-                    "bytes", Order.by(StreamSummary::bytes),
-                    "in_rate", Order.by(StreamSummary::inRate),
-                    "consumer_count", Order.by(StreamSummary::consumerCount),
-                    "lag_messages", Order.by((StreamSummary row) -> Order.count(row.lagMessages())),
-                    "lag_seconds", Order.by(StreamSummary::lagSeconds),
-                    "last_time", Order.by(StreamSummary::lastTime)),
-            BY_NAME);
-
     /** The parts of an account's streams that a list may show. */
     enum View {
         STREAMS,
@@ -73,8 +60,20 @@ final class StreamLists {
 
     private StreamLists() {}
 
-    static Comparator<StreamSummary> order(String sort) {
-        return ORDER.of(sort);
+    static Comparator<StreamSummary> order(String sort, RankedRows rows) {
+        Order<StreamSummary> order = new Order<>(
+                Map.of(
+                        "health", Order.by(rows::ofStream),
+                        "name", Order.by(BY_NAME),
+                        "messages", Order.by((StreamSummary row) -> Order.count(row.messages())),
+                        "bytes", Order.by(StreamSummary::bytes),
+                        "in_rate", Order.by(StreamSummary::inRate),
+                        "consumer_count", Order.by(StreamSummary::consumerCount),
+                        "lag_messages", Order.by((StreamSummary row) -> Order.count(row.lagMessages())),
+                        "lag_seconds", Order.by(StreamSummary::lagSeconds),
+                        "last_time", Order.by(StreamSummary::lastTime)),
+                BY_NAME);
+        return order.of(sort);
     }
 
     static Predicate<StreamSummary> matching(View view, String text) {

@@ -1,9 +1,9 @@
 package io.penstock.controlplane.monitoring.summary;
 
 import io.penstock.controlplane.activity.sample.ConsumerSummary;
-import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.Snapshot;
 import io.penstock.controlplane.activity.sample.StreamSummary;
+import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
 import io.penstock.controlplane.monitoring.summary.StreamLists.View;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -45,6 +45,7 @@ public class SummaryResource {
     private final AccountAccess access;
     private final StreamAccess streams;
     private final CurrentState current;
+    private final AdvisorStates findings;
     private final Paging paging;
 
     /** Where the rows come from, and how many the account has. */
@@ -110,10 +111,12 @@ public class SummaryResource {
             @Nullable @Doc("Null without `consumers:read`.") List<ConsumerSummary> consumersNeedingLook,
             @Nullable Long consumersNeedingLookCount) {}
 
-    SummaryResource(AccountAccess access, StreamAccess streams, CurrentState current, Paging paging) {
+    SummaryResource(
+            AccountAccess access, StreamAccess streams, CurrentState current, AdvisorStates findings, Paging paging) {
         this.access = access;
         this.streams = streams;
         this.current = current;
+        this.findings = findings;
         this.paging = paging;
     }
 
@@ -166,12 +169,12 @@ public class SummaryResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         Predicate<StreamSummary> matches = StreamLists.matching(View.parse(view), text);
-        Comparator<StreamSummary> order = StreamLists.order(sort);
         Scope scope = access.require(account);
 
         CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
-        List<StreamSummary> all = shown.snapshot().streams();
-        List<StreamSummary> found = select(all, matches, order);
+        RankedRows rows = ranked(account, shown);
+        List<StreamSummary> all = rows.streams();
+        List<StreamSummary> found = select(all, matches, StreamLists.order(sort, rows));
         Paging.Page<StreamSummary> page = page(window, found);
         StreamCounts counts = new StreamCounts(
                 View.STREAMS.count(all),
@@ -191,7 +194,7 @@ public class SummaryResource {
             summary = "Show a stream with its health",
             description = "The health includes that of its consumers.")
     public StreamSummary stream(@PathParam("account") String account, @PathParam("stream") String stream) {
-        return ofStream(account, stream).snapshot().streams().getFirst();
+        return ranked(account, ofStream(account, stream)).streams().getFirst();
     }
 
     @GET
@@ -245,20 +248,18 @@ public class SummaryResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         Predicate<ConsumerSummary> matches = ConsumerLists.matching(health, text);
-        Comparator<ConsumerSummary> order = ConsumerLists.order(sort);
 
         CurrentState.Shown shown = stream == null
                 ? current.ofAccount(access.require(account).orgId(), account)
                 : ofStream(account, stream.strip());
-        List<ConsumerSummary> all = shown.snapshot().consumers();
-        List<ConsumerSummary> found = select(all, matches, order);
+        RankedRows rows = ranked(account, shown);
+        List<ConsumerSummary> all = rows.consumers();
+        List<ConsumerSummary> found = select(all, matches, ConsumerLists.order(sort, rows));
         Paging.Page<ConsumerSummary> page = page(window, found);
         ConsumerCounts counts = new ConsumerCounts(
                 all.size(),
                 all.stream().filter(row -> row.health().state().needsLook()).count(),
-                all.stream()
-                        .filter(row -> row.health().state() == Health.State.HELD)
-                        .count());
+                all.stream().filter(ConsumerSummary::held).count());
         return new ConsumerSummaryPage(page.data(), page.page(), found.size(), counts, info(shown));
     }
 
@@ -273,27 +274,33 @@ public class SummaryResource {
     public AccountOverview overview(@PathParam("account") String account) {
         Scope scope = access.require(account);
         CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
-        List<StreamSummary> all = shown.snapshot().streams();
+        RankedRows rows = ranked(account, shown);
+        List<StreamSummary> all = rows.streams();
         boolean mayConsumers = scope.rights().allows(Permission.CONSUMERS_READ, scope.projectId());
 
         List<StreamSummary> consumed = select(
-                all, row -> row.consumerCount() != null && row.consumerCount() > 0, StreamLists.order("-lag_seconds"));
-        List<StreamSummary> troubled = select(
                 all,
-                row -> !row.problems().isEmpty(),
-                Comparator.comparing(row -> row.problems().getFirst().state()));
-        List<ConsumerSummary> stuck = select(
-                shown.snapshot().consumers(), ConsumerLists.matching("needs_look", ""), ConsumerLists.order("health"));
+                row -> row.consumerCount() != null && row.consumerCount() > 0,
+                StreamLists.order("-lag_seconds", rows));
+        List<StreamSummary> troubled = select(all, row -> !row.problems().isEmpty(), StreamLists.order("health", rows));
+        List<ConsumerSummary> stuck =
+                select(rows.consumers(), ConsumerLists.matching("needs_look", ""), ConsumerLists.order("health", rows));
         return new AccountOverview(
                 info(shown),
                 totals(all),
-                top(select(all, row -> row.inRate() != null && row.inRate() > 0, StreamLists.order("-in_rate"))),
+                top(select(all, row -> row.inRate() != null && row.inRate() > 0, StreamLists.order("-in_rate", rows))),
                 top(consumed),
                 consumed.size(),
                 top(troubled),
                 troubled.size(),
                 mayConsumers ? top(stuck) : null,
                 mayConsumers ? Long.valueOf(stuck.size()) : null);
+    }
+
+    private RankedRows ranked(String account, CurrentState.Shown shown) {
+        return new RankedRows(
+                shown.snapshot(),
+                access.require(account, (scope, _) -> new OpenFindings(findings.open(scope, account))));
     }
 
     private CurrentState.Shown ofStream(String account, String stream) {

@@ -43,6 +43,17 @@ class ProblemsTest {
     }
 
     @Test
+    void lossComesFirstAndThenTheLargerBacklog() {
+        var few = behind(60, "name:'a',num_pending:3", IDLE);
+        var many = behind(30, "name:'b',num_pending:3000", IDLE);
+        assertThat(check(account(0, stream("config:{discard:'new',max_msgs:10}", "", few, many))))
+                .containsExactly("critical stream_full S", "critical consumer_stuck b", "critical consumer_stuck a");
+        assertThat(review.entries())
+                .extracting(entry -> entry.finding().harm().position())
+                .isSorted();
+    }
+
+    @Test
     void aFullAckWindowIsAdviceAtOnce() {
         assertThat(check(account(0, stream("", "", behind(0, "", "stall_reason:'ack_window_full'")))))
                 .containsExactly("info consumer_behind C");

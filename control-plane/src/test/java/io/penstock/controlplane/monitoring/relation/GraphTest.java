@@ -8,15 +8,18 @@ import io.penstock.controlplane.activity.sample.Snapshots;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.monitoring.relation.Relations.NodeKind;
 import io.penstock.controlplane.monitoring.relation.Relations.RelationNode;
+import io.penstock.controlplane.monitoring.summary.OpenFindings;
 import io.penstock.controlplane.provisioning.credential.DeviceSubjects.Device;
 import io.penstock.controlplane.provisioning.credential.DeviceSubjects.Topic;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GraphTest {
-    private final Graph graph = new Graph(null);
+    private final Graph graph = new Graph(null, new OpenFindings(List.of()));
 
     @Test
     void aFleetIsOneNodeAndFeedsNoBucket() {
@@ -31,7 +34,7 @@ class GraphTest {
     @Test
     void aLostOriginIsNamedAndHasNoLag() {
         add("M", "{'config':{'mirror':{'name':'S'}},'mirror':{'name':'S','lag':0,'active':5}}");
-        assertThat(answer().nodes().getLast().health().reason()).isEqualTo("missing");
+        assertThat(answer().nodes().getFirst().health().reason()).isEqualTo("missing");
         assertThat(answer().edges().getFirst().lagMessages()).isNull();
     }
 
@@ -54,13 +57,47 @@ class GraphTest {
         assertThat(index.exhausted()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.>   | >       | out.>                       | out.a.>
+            a.eu  | a.*     | out.{{ Wildcard(1) }}       | out.eu
+            a.>   | a.*.b.> | out.$1.>                    | out.*.>
+            a.*.x | a.*.*   | out.{{partition(3,1)}}.$2   | out.*.x
+            a.*   | a.*     | out.{{split(1,-)}}.end      | out.>
+            a.>   | b.>     | out.>                       | ''
+            """)
+    void republishesOnlyWhatItStores(String subject, String source, String destination, String sent) {
+        String config = "{'config':{'subjects':['%s'],'republish':{'src':'%s','dest':'%s'}}}"
+                .formatted(subject, source, destination);
+        assertThat(String.join(
+                        " ", RepublishedSubjects.of(Infos.stream("S", config).info())))
+                .isEqualTo(sent);
+    }
+
+    @Test
+    void theSampleStandsInOnlyForConsumersThatWereNotListed() {
+        var kept = Infos.consumer("kept", "{}", null, 60);
+        var before = Infos.stream("S", "{}", kept, Infos.consumer("gone", "{}", null, 0));
+        var consumers = new CurrentConsumers(
+                Optional.of(Snapshots.between(Infos.sample(Infos.START, List.of(), before), Optional.empty())));
+        var now = Infos.stream("S", "{'state':{'consumer_count':1}}", Infos.consumer("kept", "{}", null, 0));
+
+        consumers.add(
+                Infos.sample(Infos.START, List.of(), new StreamSample(now.info(), now.status(), List.of(), false)));
+        assertThat(consumers.all()).hasSize(2);
+        assertThat(consumers.complete()).isFalse();
+
+        consumers.add(Infos.sample(Infos.START, List.of(), now));
+        assertThat(consumers.all().map(row -> row.name() + " " + row.lagSeconds()))
+                .containsExactly("kept 60.0");
+        assertThat(consumers.complete()).isTrue();
+    }
+
     private void add(String name, String info) {
         StreamSample stream = Infos.stream(name, info);
         Sample sample = Infos.sample(Infos.START, List.of(), stream);
-        graph.addStream(
-                stream.info(),
-                Snapshots.between(sample, Optional.empty()).streams().getFirst(),
-                null);
+        var row = Snapshots.between(sample, Optional.empty()).streams().getFirst();
+        graph.addStream(stream.info(), row, row.health());
         graph.addOrigins(stream.info());
     }
 
