@@ -13,7 +13,7 @@ test('what is left equals the refusal, a reserving stream is restored, and a ful
   await post('/snapshots', { stream: 'BIG' });
 
   await who.goto('');
-  await expect(page.getByText(/used, 8.38 GiB reserved, 1.61 GiB of 10 GiB left/)).toBeVisible();
+  await expect(page.getByText('1.61 GiB of 10 GiB left').filter({ visible: true })).toBeVisible();
   await expect(page.getByText(/^1 stream, 0 consumers/)).toBeVisible();
   await goThrough(page, 'Organisation', 'Limits');
   await expect(page.getByRole('list', { name: 'Shares of file storage' })).toContainText('8.38 GiB reserved');

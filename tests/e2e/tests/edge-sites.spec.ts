@@ -66,7 +66,7 @@ test('a nats-server with the downloaded files is collected from, shown, and lock
   expect(await seriousFindings(page)).toEqual([]);
   await page.getByRole('button', { name: 'Done' }).click();
   await publish(url, 20);
-  await expect(page.getByRole('row', { name: /TILL/ })).toContainText(/SALES.*Up to date.*nothing.*20/);
+  await expect(page.getByRole('row', { name: /TILL/ })).toContainText(/SALES.*Caught up.*nothing.*20/);
   await expect(page.getByRole('main')).toContainText(/Round trip[\d.]+ ms/);
   expect([await messages('SALES'), await messages('SAME_SUBJECTS')]).toEqual(['20', '0']);
   expect((await nats(addresses().client, join(folder, `${DOMAIN}.creds`), 'pub', 'a', 'b')).output).toMatch(

@@ -18,7 +18,7 @@ test('a stream is shared, mirrored by another organisation, revoked and promoted
   await theirs.getByRole('button', { name: 'Create mirror' }).click();
   await owner.store('prices.milk', 'milk 2');
   const origin = theirs.getByRole('table', { name: 'Origins of THEIR_PRICES' });
-  await expect(origin).toContainText('Up to date');
+  await expect(origin).toContainText('Caught up');
   await expect(origin).toContainText(`shared by ${owner.who.organisation}`);
   await expect(theirs.getByRole('region', { name: 'Message 2' })).toContainText(/Subjectprices\.milk.*milk 2/);
 

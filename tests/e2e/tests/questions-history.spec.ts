@@ -38,7 +38,7 @@ test('why is this consumer stuck?', async ({ shop }) => {
   await page.getByRole('navigation').getByRole('link', { name: 'Streams' }).first().click();
   await expect(page.locator('#row-ORDERS')).toContainText(/needs? a look/);
   await page.getByRole('link', { name: 'ORDERS', exact: true }).click();
-  await expect(page.getByRole('heading', { level: 1 })).toContainText(/needs? a look/);
+  await expect(page.getByRole('group', { name: 'Findings' })).toContainText(/needs? a look/);
   await client.close();
 });
 

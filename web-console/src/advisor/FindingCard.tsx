@@ -1,4 +1,3 @@
-import { Link } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { useHere } from '../frame/here';
 import { useDenied } from '../frame/permissions';
@@ -10,7 +9,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { PlainField } from '../ui/FormFields';
 import { StateMark } from '../ui/StateMark';
 import { type Finding, type Fix, useDismiss, useRestore } from './api';
-import { SeverityMark, TargetLink } from './parts';
+import { remedyLink, SeverityMark, TargetLink } from './parts';
 
 interface Props {
   finding: Finding;
@@ -62,7 +61,9 @@ export function FindingCard({ finding, busy, onFix, onResize, children }: Props)
             onResize={() => onResize(fix)}
           />
         ))}
-        {finding.fixes.length === 0 ? <NoFix account={account.id} finding={finding} /> : null}
+        {finding.fixes.length === 0
+          ? (remedyLink(account.id, finding) ?? <p className="small ink2">This has no automatic fix.</p>)
+          : null}
         {children}
         {dismissal ? (
           <p className="small ink2">
@@ -73,34 +74,6 @@ export function FindingCard({ finding, busy, onFix, onResize, children }: Props)
         <Dismissal finding={finding} />
       </div>
     </article>
-  );
-}
-
-function NoFix({ account, finding: { kind, target } }: { account: string; finding: Finding }) {
-  if (kind === 'schema_violations') {
-    return (
-      <Link
-        to="/accounts/$account/streams/$stream"
-        params={{ account, stream: target.stream ?? target.name }}
-        search={{ tab: 'schemas' }}
-      >
-        Review the violations
-      </Link>
-    );
-  }
-  if (/^(storage|memory|archive|streams|consumers|connections)_full$/.test(kind)) {
-    return (
-      <Link to="/accounts/$account/settings" params={{ account }}>
-        Review the limits
-      </Link>
-    );
-  }
-  if (kind !== 'dead_letters_waiting') return <p className="small ink2">This has no automatic fix.</p>;
-  const search = target.type === 'consumer' ? { stream: target.stream ?? '', consumer: target.name } : {};
-  return (
-    <Link to="/accounts/$account/dead-letters" params={{ account }} search={search}>
-      Review the dead letters
-    </Link>
   );
 }
 

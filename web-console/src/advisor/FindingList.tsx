@@ -10,7 +10,7 @@ import { ErrorLine } from '../ui/ErrorPanel';
 import { Listing } from '../ui/Listing';
 import { MoreRows } from '../ui/MoreRows';
 import { SecretDialog } from '../ui/SecretDialog';
-import { type Finding, type Fix, useApplyFix, useFindings, useFixDryRun } from './api';
+import { type Finding, type FindingScope, type Fix, useApplyFix, useFindings, useFixDryRun } from './api';
 import { FindingCard } from './FindingCard';
 import { SizeDialog } from './SizeDialog';
 
@@ -22,12 +22,14 @@ interface Choice {
 interface Props {
   account: string;
   state: 'open' | 'dismissed';
+  of?: FindingScope;
+  only?: (finding: Finding) => boolean;
   empty: React.ReactNode;
 }
 
 /** The dialogs live here and not in a card, since a fix removes its card. */
-export function FindingList({ account, state, empty }: Props) {
-  const findings = useFindings(account, state);
+export function FindingList({ account, state, of, only = () => true, empty }: Props) {
+  const findings = useFindings(account, state, of);
   const apply = useApplyFix(account);
   const [asking, setAsking] = useState<Choice | null>(null);
   const [sizing, setSizing] = useState<Choice | null>(null);
@@ -51,7 +53,7 @@ export function FindingList({ account, state, empty }: Props) {
       <Listing query={findings} what="findings" columns={['Finding', 'Fix']} empty={empty}>
         {(rows) => (
           <>
-            {rows.map((finding) => (
+            {rows.filter(only).map((finding) => (
               <FindingCard
                 key={finding.id}
                 finding={finding}

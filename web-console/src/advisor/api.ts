@@ -14,7 +14,7 @@ export type Target = S['FindingTarget'];
 export type AdvisorStatus = S['AdvisorStatus'];
 export type AdvisorSettings = S['AdvisorSettings'];
 
-const OWN = ['advisor', 'findings', 'alerts'];
+const OWN = ['advisor', 'findings', 'alerts', 'streams', 'stream', 'consumers'];
 
 export function useAdvisor(account: string, leastIntervalMs = 0) {
   const live = useLiveInterval();
@@ -25,14 +25,49 @@ export function useAdvisor(account: string, leastIntervalMs = 0) {
   });
 }
 
-export function useFindings(account: string, state: 'open' | 'dismissed') {
-  return usePages(['findings', account, state], async (page) =>
+/** Narrows findings to an object, or to a type of object. A stream's include those of its consumers. */
+export interface FindingScope {
+  stream?: string;
+  consumer?: string;
+  id?: string;
+  type?: Target['type'];
+}
+
+/** The server sends them worst first. */
+export function useFindings(account: string, state: 'open' | 'dismissed', of: FindingScope = {}) {
+  const scope = {
+    'filter[stream]': of.stream,
+    'filter[consumer]': of.consumer,
+    'filter[id]': of.id,
+    'filter[type]': of.type,
+  };
+  return usePages(['findings', account, state, of], async (page) =>
     body(
       await api.GET('/v1/accounts/{account}/findings', {
-        params: { path: { account }, query: { 'filter[state]': state, ...page } },
+        params: { path: { account }, query: { 'filter[state]': state, ...scope, ...page } },
       }),
     ),
   );
+}
+
+/** All open warnings and critical findings. Advice comes last, so the reading stops there. */
+export function useWarnings(account: string) {
+  return useQuery({
+    queryKey: ['findings', account, 'warnings'],
+    refetchInterval: useLiveInterval(),
+    queryFn: async () => {
+      const found: Finding[] = [];
+      const query: { 'page[size]': number; 'page[after]'?: string } = { 'page[size]': 100 };
+      for (;;) {
+        const { data, page } = body(
+          await api.GET('/v1/accounts/{account}/findings', { params: { path: { account }, query } }),
+        );
+        found.push(...data.filter(({ severity }) => severity !== 'info'));
+        if (!page.next || data.at(-1)?.severity === 'info') return found;
+        query['page[after]'] = page.next;
+      }
+    },
+  });
 }
 
 export function useCheck(account: string) {
@@ -78,7 +113,7 @@ export function useFixDryRun(account: string, finding: Finding, fix: Fix) {
 
 export function useApplyFix(account: string) {
   return useWrite({
-    changes: [...OWN, 'account', 'streams', 'stream', 'consumers', 'consumer', 'users', 'issuances'],
+    changes: [...OWN, 'account', 'consumer', 'users', 'issuances'],
     send: ({ finding, fix }: { finding: Finding; fix: Fix }, header) =>
       sendFix(account, finding, fix, header['Idempotency-Key']),
   });

@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { type State, StateMark } from '../ui/StateMark';
 import type { Finding, Target } from './api';
 
-const SEVERITIES: Record<Finding['severity'], { state: State; word: string }> = {
+export const SEVERITIES: Record<Finding['severity'], { state: State; word: string }> = {
   critical: { state: 'fault', word: 'Critical' },
   warning: { state: 'watch', word: 'Warning' },
   info: { state: 'stale', word: 'Advice' },
@@ -11,6 +11,52 @@ const SEVERITIES: Record<Finding['severity'], { state: State; word: string }> = 
 export function SeverityMark({ severity }: { severity: Finding['severity'] }) {
   const { state, word } = SEVERITIES[severity];
   return <StateMark state={state}>{word}</StateMark>;
+}
+
+/** The link to where a finding without an automatic fix is put right; null if there is no such page. */
+export function remedyLink(account: string, { kind, target }: Finding): React.ReactNode {
+  const stream = target.stream ?? '';
+  if (kind === 'schema_violations') {
+    return (
+      <Link to="/accounts/$account/streams/$stream" params={{ account, stream }} search={{ tab: 'schemas' }}>
+        Review the violations
+      </Link>
+    );
+  }
+  if (kind === 'dead_letters_waiting') {
+    const search = target.type === 'consumer' ? { stream, consumer: target.name } : {};
+    return (
+      <Link to="/accounts/$account/dead-letters" params={{ account }} search={search}>
+        Review the dead letters
+      </Link>
+    );
+  }
+  if (/^(storage|memory|archive|streams|consumers|connections)_full$/.test(kind)) {
+    return (
+      <Link to="/accounts/$account/settings" params={{ account }}>
+        Review the limits
+      </Link>
+    );
+  }
+  if (kind === 'stream_unavailable') {
+    return (
+      <Link to="/accounts/$account/cluster" params={{ account }}>
+        Review the nodes
+      </Link>
+    );
+  }
+  if (kind === 'slow_consumers') {
+    return (
+      <Link to="/accounts/$account/connections" params={{ account }} search={{ tab: 'events' }}>
+        Review the disconnects
+      </Link>
+    );
+  }
+  return kind.startsWith('mqtt_') ? (
+    <Link to="/accounts/$account/mqtt" params={{ account }}>
+      Review the devices
+    </Link>
+  ) : null;
 }
 
 /** Leads to the page of what a finding or an alert is about. */

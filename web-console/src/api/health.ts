@@ -73,8 +73,8 @@ export function useOverview(account: string) {
 }
 
 /** The server's verdict on a stream, its consumers included. */
-export function useStreamHealth(account: string, stream: string): { state: Health['state']; word: string } | undefined {
-  const health = useQuery({
+export function useStreamHealth(account: string, stream: string): Health | undefined {
+  return useQuery({
     queryKey: ['stream', account, stream, 'summary'],
     queryFn: async () =>
       body(
@@ -82,5 +82,4 @@ export function useStreamHealth(account: string, stream: string): { state: Healt
       ),
     refetchInterval: useLiveInterval(),
   }).data?.health;
-  return health && { state: health.state, word: health.message };
 }

@@ -1475,7 +1475,7 @@ export interface paths {
         };
         /**
          * Show what feeds the streams and what uses them
-         * @description Reads at most 2048 streams and 2000 devices, and returns at most 5000 edges. Durable consumers come from the account's latest sample and need `consumers:read`. Connectors need `connectors:read`, and devices `credentials:read`.
+         * @description Reads at most 2048 streams and 2000 devices, and returns at most 5000 edges. Durable consumers need `consumers:read`; those beyond 512 come from the latest sample. Connectors need `connectors:read`, and devices `credentials:read`.
          */
         get: operations["getRelations"];
         put?: never;
@@ -7582,6 +7582,8 @@ export interface components {
             unit: "count" | "bytes" | "seconds";
             /** @description The value for people. */
             text: string;
+            /** @description Whether it counts messages that wait or were lost. Their sum ranks the finding. */
+            affected: boolean;
         };
         FindingFix: {
             id: string;
@@ -7648,7 +7650,7 @@ export interface components {
              * @enum {string}
              */
             state: "fault" | "watch" | "held" | "steady";
-            /** @description Null when steady. Consumers: a `stall_reason`, `behind`, `standby` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, `consumers`, `superseded` or `sealed`. New ones may be added. */
+            /** @description Null when steady. Consumers: a `stall_reason`, `behind`, `standby` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, `consumers`, `superseded` or `sealed`. In summaries and relations, also the kind of an open finding. New ones may be added. */
             reason: string | null;
             message: string;
         };
@@ -10157,7 +10159,7 @@ export interface components {
             from: string;
             to: string;
             /** @enum {string} */
-            kind: "mirror" | "source" | "connector" | "device" | "consumer" | "dead_letters" | "schema" | "snapshots";
+            kind: "mirror" | "source" | "connector" | "device" | "consumer" | "dead_letters" | "schema" | "snapshots" | "republish";
             /** @description Up to 4 of the subjects or MQTT topics concerned. */
             subjects: string[];
             /** @description Messages per second. */
@@ -10182,11 +10184,12 @@ export interface components {
             rate: number | null;
         };
         Relations: {
+            /** @description Those that need a look come first, the worst at the top. */
             nodes: components["schemas"]["RelationNode"][];
             edges: components["schemas"]["RelationEdge"][];
             /**
              * Format: date-time
-             * @description The time of the sample that has the consumers. Null before the first one.
+             * @description The time of the sample that has the consumers' figures. Null before the first one.
              */
             sampled_at: string | null;
             /** @description Kinds that are left out because the caller may not read them. */
@@ -13820,6 +13823,14 @@ export interface operations {
         parameters: {
             query?: {
                 "filter[state]"?: "open" | "dismissed";
+                /** @description Only those on this stream and its consumers. */
+                "filter[stream]"?: string;
+                /** @description Only those on consumers of this name. */
+                "filter[consumer]"?: string;
+                /** @description Only those on this connector, edge site or issuance. */
+                "filter[id]"?: string;
+                /** @description Only those whose target has this type. */
+                "filter[type]"?: string;
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
             };

@@ -1,5 +1,6 @@
 import { Menu } from '@mantine/core';
 import { IconPencil, IconTrash } from '@tabler/icons-react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { useQuery } from '../api/use-query';
 import { Link, useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -87,6 +88,7 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
           </>
         }
       />
+      <ObjectFindings of={{ stream: bucket.stream_name }} />
       <DangerDialog
         opened={deleting}
         onClose={() => setDeleting(false)}

@@ -1,6 +1,7 @@
 import { Menu } from '@mantine/core';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { useRefresh } from '../api/queries';
 import { useWrite } from '../api/use-write';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -94,6 +95,7 @@ function Detail({ connector }: { connector: Connector }) {
           </>
         }
       />
+      <ObjectFindings of={{ id: connector.id }} only={({ kind }) => kind !== 'connector_stalled' || !reason} />
       {error ? (
         <div className="section first">
           <ErrorLine error={error} />

@@ -1,5 +1,6 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useNavigate } from '@tanstack/react-router';
+import { FindingMark } from '../frame/FindingMark';
 import { GuardedLink } from '../frame/GuardedLink';
 import { useHere } from '../frame/here';
 import { count } from '../lib/format';
@@ -42,6 +43,11 @@ const COLUMNS: Column<Connector>[] = [
     cell: (row) => (
       <span className="two-lines">
         <ConnectorState connector={row} />
+        <FindingMark
+          about={({ kind, target }) =>
+            kind !== 'connector_stalled' && (target.id === row.id || target.name === `connector-${row.id}`)
+          }
+        />
         {row.status.cause ? <span className="tiny ink3">{CAUSES[row.status.cause]}</span> : null}
       </span>
     ),

@@ -2,6 +2,7 @@ import { Menu } from '@mantine/core';
 import { IconArrowBarToRight, IconPencil, IconPlayerPause, IconPlayerPlay, IconTrash } from '@tabler/icons-react';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { useQuery } from '../api/use-query';
 import { api, dryBody } from '../api/client';
 import { asApiError } from '../api/error';
@@ -16,7 +17,7 @@ import { configValue } from '../lib/config-words';
 import { durationShort } from '../lib/duration';
 import { big, count, exactTime, lastTime, plural, rate } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
-import { atAckLimit } from './consumer-stall';
+import { atAckLimit, STALL_FINDINGS } from './consumer-stall';
 import { lagTime } from '../lib/lag';
 import { filtersOf } from '../lib/stream-words';
 import { timeline } from './timeline';
@@ -233,6 +234,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       ) : stale ? null : (
         <StallNote consumer={consumer} />
       )}
+      <ObjectFindings of={{ stream: stream.name, consumer: consumer.name }} only={({ kind }) => Boolean(owner) || !STALL_FINDINGS.includes(kind)} />
       <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section
         first
@@ -245,7 +247,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
         aside={line.broken ? 'not to scale left of the break' : null}
-        end={behind === 0n ? 'up to date' : `${plural(behind, filters.length ? 'matching message' : 'message')}${typeof consumer.lag_seconds === 'number' ? `, ${lagTime(consumer)}` : ''} behind`}
+        end={behind === 0n ? 'no backlog' : `${plural(behind, filters.length ? 'matching message' : 'message')}${typeof consumer.lag_seconds === 'number' ? `, ${lagTime(consumer)}` : ''} behind`}
       >
         {empty ? (
           <p className="ink2">The stream has had no message yet.</p>

@@ -10,6 +10,9 @@ export interface Stall {
   advice: string;
 }
 
+/** The kinds of finding that the stall note already tells, from live figures. */
+export const STALL_FINDINGS = ['consumer_stuck', 'consumer_behind', 'dead_letters_refused'];
+
 /** True when as many messages are unacknowledged as may be. */
 export function atAckLimit(consumer: Consumer): boolean {
   const most = consumer.max_ack_pending ?? -1;

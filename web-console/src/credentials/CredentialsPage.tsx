@@ -1,6 +1,7 @@
 import { IconPlus } from '@tabler/icons-react';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useId, useState } from 'react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { api } from '../api/client';
 import { asApiError } from '../api/error';
 import { useAccountIssuances, useGroups, useRefresh, useUsers } from '../api/queries';
@@ -71,6 +72,7 @@ export function CredentialsPage() {
         }
         actions={create}
       />
+      <ObjectFindings of={{ type: 'credential' }} />
       {users.error && users.data ? <Reconnecting query={{ ...users, error: asApiError(users.error) }} /> : null}
       <TabList
         id={id}

@@ -3,6 +3,7 @@ import { asApiError } from '../api/error';
 import { useUserIssuances } from '../api/queries';
 import type { Issuance, User } from '../api/types';
 import { DeviceLink } from '../connections/DeviceLink';
+import { FindingMark } from '../frame/FindingMark';
 import { dateTime, exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useNow } from '../lib/use-now';
@@ -154,7 +155,8 @@ export function UsersTable({ users, onIssue, onRevoke }: Props) {
                 </td>
                 <td className="mono ink2 from-desk">{user.signing_key_group_name}</td>
                 <td>
-                  <StateMark state={state}>{word}</StateMark>
+                  <StateMark state={state}>{word}</StateMark>{' '}
+                  <FindingMark about={({ target }) => target.type === 'credential' && target.name === user.name} />
                 </td>
                 <td className="num ink2 from-desk">
                   {user.issuance_count === 0 ? (

@@ -1,6 +1,7 @@
 import { Menu } from '@mantine/core';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { type EdgeSite, type EdgeSiteStatus, useEdgeSite, useEdgeSiteStatus } from './api';
 import { MissingNodes } from '../connections/parts';
 import { roundTrip } from '../connections/words';
@@ -69,6 +70,7 @@ function Site({ site }: { site: EdgeSite }) {
           </>
         }
       />
+      <ObjectFindings of={{ id: site.id }} />
       <Listing query={status} what="the site’s state" columns={['Link']} rows={3}>
         {(found) => (
           <>

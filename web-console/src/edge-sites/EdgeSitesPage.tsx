@@ -5,6 +5,7 @@ import { type EdgeSite, type EdgeSiteStatus, useEdgeSites, useEdgeSiteStatuses }
 import { asApiError } from '../api/error';
 import { MissingNodes } from '../connections/parts';
 import { roundTrip } from '../connections/words';
+import { FindingMark } from '../frame/FindingMark';
 import { useHere } from '../frame/here';
 import { useDenied } from '../frame/permissions';
 import { count, plural } from '../lib/format';
@@ -33,6 +34,7 @@ function State({ site, status }: Row) {
   return (
     <span className="two-lines">
       <StateMark state={state}>{word}</StateMark>
+      <FindingMark about={({ kind, target }) => target.id === site.id && kind !== 'edge_site_disconnected'} />
       {since ? (
         <span className="tiny ink3">
           <Ago time={since} />

@@ -15,7 +15,7 @@ export function lagTime({ lag_seconds: seconds }: Lagging): string {
 /** "18 min behind"; in messages when the time is unknown. */
 export function lagWords(row: Lagging): string {
   if (row.lag_messages === null || row.lag_messages === undefined) return '–';
-  if (row.lag_messages === '0') return 'up to date';
+  if (row.lag_messages === '0') return 'no backlog';
   return typeof row.lag_seconds === 'number' ? `${lagTime(row)} behind` : `${fitCount(row.lag_messages)} behind`;
 }
 

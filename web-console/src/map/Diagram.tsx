@@ -40,7 +40,7 @@ function Pipe({ edge, places, card, pitch, dim }: PipeProps) {
   });
   const path = `M${exit(first)} ${y(first)}${curves.join('')}`;
   const width = edge.rate ? Math.min(10, 4 + 1.5 * Math.log10(1 + edge.rate)) : 1.5;
-  const copies = edge.kind === 'mirror' || edge.kind === 'source';
+  const copies = edge.kind === 'mirror' || edge.kind === 'source' || edge.kind === 'republish';
   return (
     <g className="map-pipe" data-kind={edge.kind} data-flows={edge.rate ? '' : undefined} data-dim={dim || undefined}>
       <path d={path} strokeWidth={width} />
@@ -76,7 +76,7 @@ export function Diagram({ account, selection: { cards, edges } }: { account: str
         <svg aria-hidden="true">
           {routes.map(({ link, places: route }) => (
             <Pipe
-              key={`${link.from} ${link.to}`}
+              key={`${link.from} ${link.kind} ${link.to}`}
               edge={link}
               places={route}
               card={card}

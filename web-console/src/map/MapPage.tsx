@@ -33,7 +33,7 @@ export function MapPage() {
             <span>What feeds each stream and what uses it.</span>
             {sampled ? (
               <span>
-                Consumers were sampled <Ago time={sampled} />.
+                Consumers’ figures were sampled <Ago time={sampled} />.
               </span>
             ) : null}
           </>

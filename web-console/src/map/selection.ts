@@ -4,7 +4,6 @@ import { isStream } from '../streams/relation-words';
 export const MAX_DRAWN_STREAMS = 10;
 const MAX_NEIGHBOURS = 8;
 const MAX_FOCUSED_NEIGHBOURS = 40;
-const SEVERITY = { fault: 2, watch: 1, held: 0, steady: 0 };
 
 export interface Card {
   node: RelationNode;
@@ -25,7 +24,13 @@ export interface Selection {
 }
 
 const isSetting = ({ kind }: RelationNode) => kind === 'schema' || kind === 'snapshot_schedule';
-const severity = ({ health }: RelationNode) => SEVERITY[health?.state ?? 'steady'];
+
+/** The server lists troubled nodes worst first. Higher is worse, and 0 is untroubled. */
+function ranking({ nodes }: Relations): (node: RelationNode) => number {
+  const troubled = nodes.filter(({ health }) => health?.state === 'fault' || health?.state === 'watch');
+  const ranks = new Map(troubled.map((node, at) => [node, troubled.length - at]));
+  return (node) => ranks.get(node) ?? 0;
+}
 
 function adjacency({ nodes, edges }: Relations): (node: RelationNode) => RelationNode[] {
   const all = new Map(nodes.map((node) => [node.id, { node, around: new Set<RelationNode>() }]));
@@ -41,6 +46,7 @@ function adjacency({ nodes, edges }: Relations): (node: RelationNode) => Relatio
 /** Chooses as much of an account as stays readable. Rates play no part, so cards keep their places. */
 export function select(relations: Relations, { q = '', focus }: { q?: string; focus?: string }): Selection {
   const around = adjacency(relations);
+  const severity = ranking(relations);
   const text = q.trim().toLowerCase();
   const named = (node: RelationNode) => node.name.toLowerCase().includes(text);
   const own = (stream: RelationNode) => [

@@ -1,6 +1,7 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { useConnectInfo } from '../api/queries';
 import { useDenied } from '../frame/permissions';
 import { count, plural } from '../lib/format';
@@ -74,6 +75,7 @@ export function MqttPage() {
   return (
     <>
       <PageHead tab="MQTT" title="MQTT" facts={facts} actions={add} />
+      <ObjectFindings of={{ type: 'account' }} only={({ kind }) => kind.startsWith('mqtt_')} />
       {url === null ? (
         <Note tone="held" title="This service has no address for MQTT">
           Its operator has to turn MQTT on and set penstock.mqtt-urls before a device can connect.

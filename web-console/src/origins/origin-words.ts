@@ -7,7 +7,7 @@ const STATES: Record<SourceStatus['state'], Finding> = {
   stalled: { state: 'fault', word: 'Stalled' },
   connecting: { state: 'work', word: 'Connecting' },
   catching_up: { state: 'work', word: 'Catching up' },
-  current: { state: 'steady', word: 'Up to date' },
+  current: { state: 'steady', word: 'Caught up' },
 };
 
 export const originFinding = (origin: SourceStatus): Finding => STATES[origin.state];

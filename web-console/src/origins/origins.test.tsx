@@ -36,7 +36,7 @@ it('puts a stalled source first, with its reason', async () => {
   const [, first] = (await screen.findByLabelText('Origins of EVERYTHING')).querySelectorAll('tr');
   expect(first?.textContent).toMatch(/ARRIVALS.*Stalled.*does not answer.*18 min/);
   expect(await screen.findByText('A source is stalled')).toBeTruthy();
-  expect(screen.queryByText(/Publishing to EVERYTHING is refused/)).toBeNull();
+  expect(screen.queryByText(/publishing is refused/)).toBeNull();
 });
 
 it('shows what a mirror lacks before it is promoted', async () => {

@@ -4,7 +4,7 @@ import type { Account } from '../api/types';
 import { storageLimit } from '../lib/account-words';
 import { leftWords, levelOf, type Room, roomOf } from '../lib/capacity';
 import { bytes, count, rate, share, shortCount } from '../lib/format';
-import { lagLevel, lagWords, toneOf } from '../lib/lag';
+import { lagLevel, lagWords } from '../lib/lag';
 import { FlowGauge, type Outlet } from '../ui/FlowGauge';
 import { rateText } from '../streams/list-parts';
 
@@ -12,7 +12,6 @@ const MOST_OUTLETS = 5;
 
 function outletOf(account: string, stream: StreamSummary): Outlet {
   const held = stream.paused_consumers === stream.consumer_count;
-  const tone = toneOf(stream.health) ?? (held ? 'held' : undefined);
   return {
     key: stream.name,
     name: (
@@ -26,9 +25,7 @@ function outletOf(account: string, stream: StreamSummary): Outlet {
       </Link>
     ),
     valve: held ? 'held' : 'open',
-    ...(tone
-      ? { mark: { state: tone, word: stream.health.reason ? stream.health.message : 'Paused' }, behindTone: tone }
-      : {}),
+    ...(held ? { mark: { state: 'held', word: 'Paused' }, behindTone: 'held' } : {}),
     rate: stream.out_rate,
     rateText: rateText(stream.out_rate),
     behind: lagWords(stream),

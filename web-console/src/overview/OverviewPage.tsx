@@ -43,8 +43,8 @@ export function OverviewPage() {
   return (
     <>
       <PageHead
-        tab={here.account.name}
-        title={<span className="mono">{here.account.name}</span>}
+        tab={`Overview of ${here.account.name}`}
+        title="Overview"
         facts={
           data ? (
             <>
@@ -55,15 +55,7 @@ export function OverviewPage() {
                 </span>
               ) : null}
               {overview ? <SampleWords sample={overview.sample} /> : null}
-              {sync ? (
-                <span>
-                  {sync.state === 'synced'
-                    ? 'All settings are in effect'
-                    : sync.state === 'syncing'
-                      ? 'Applying your latest changes'
-                      : 'Your latest changes are not in effect'}
-                </span>
-              ) : null}
+              {sync?.state === 'syncing' ? <span>Applying your latest changes</span> : null}
             </>
           ) : null
         }
@@ -80,9 +72,8 @@ export function OverviewPage() {
         <Note tone="fault" title="The broker does not have the latest settings of this account.">
           This began {fromNow(sync.since, now)}. {sync.last_error ?? ''} It is tried again by itself; credentials issued before keep working.
         </Note>
-      ) : (
-        <WorstProblem account={id} />
-      )}
+      ) : null}
+      <WorstProblem account={id} />
       {account.error && !data ? <ErrorPanel what="The account could not be read" error={asApiError(account.error)} onRetry={() => void account.refetch()} /> : null}
       {streams.isPending ? <Loading what="flow" columns={['In', 'Stored', 'Out']} rows={4} /> : null}
       {streams.error && !streams.data ? (
@@ -125,7 +116,7 @@ export function OverviewPage() {
         </div>
         <div>
           {mayBill && hasBilling ? <ThisMonth org={here.org} /> : null}
-          <Section title="Closest to a limit">{data ? <Limits account={data} /> : null}</Section>
+          <Section title="Other limits">{data ? <Limits account={data} /> : null}</Section>
           <BusiestSubjects id={id} streams={overview?.busiest_streams ?? []} />
           <RecentRefusals accountId={id} />
         </div>

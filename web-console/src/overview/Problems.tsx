@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { type Finding, useAdvisor, useFindings } from '../advisor/api';
-import { SeverityMark, TargetLink } from '../advisor/parts';
+import { remedyLink, SeverityMark, TargetLink } from '../advisor/parts';
 import { useAlerts } from '../alerts/api';
 import { asApiError } from '../api/error';
 import { plural } from '../lib/format';
@@ -12,6 +12,17 @@ import { StateMark } from '../ui/StateMark';
 import { Note } from '../ui/states';
 
 const MOST = 6;
+
+const objectOf = ({ kind, target }: Finding) =>
+  target.id ?? (target.stream ? `${target.type} ${target.stream} ${target.name}` : kind);
+
+/** The worst finding of each object that the banner does not name. Of advice, only a waiting backlog needs a look. */
+function belowBanner(findings: Finding[]): Finding[] {
+  return findings
+    .filter(({ severity, kind }) => severity !== 'info' || kind === 'consumer_behind')
+    .filter((finding, at, all) => all.findIndex((other) => objectOf(other) === objectOf(finding)) === at)
+    .slice(findings[0]?.severity === 'critical' ? 1 : 0);
+}
 
 /** A banner for the first critical finding. */
 export function WorstProblem({ account }: { account: string }) {
@@ -55,6 +66,7 @@ export function Problems({ account }: { account: string }) {
   const partial = status?.checked_at && !status.complete;
   if (findings.length === 0 && firing === 0 && !error && !partial) return null;
   const total = Math.max(findings.length, status ? status.critical + status.warning + status.info : 0);
+  const rows = belowBanner(findings);
   const columns: Column<Finding>[] = [
     { id: 'severity', header: 'Severity', cell: (row) => <SeverityMark severity={row.severity} /> },
     {
@@ -63,7 +75,15 @@ export function Problems({ account }: { account: string }) {
       cell: (row) => (
         <div className="wrap-words" style={{ paddingBlock: 6 }}>
           {row.title}: <TargetLink account={account} target={row.target} />
-          <div className="tiny ink3 break">{row.summary}</div>
+          <div className="tiny ink3 break">
+            {row.summary}{' '}
+            {remedyLink(account, row) ??
+              (row.fixes.length ? (
+                <Link to="/accounts/$account/advisor" params={{ account }}>
+                  Review the fix
+                </Link>
+              ) : null)}
+          </div>
         </div>
       ),
     },
@@ -88,13 +108,17 @@ export function Problems({ account }: { account: string }) {
     >
       {error ? <ErrorLine error={asApiError(error)} /> : null}
       {partial ? <StateMark state="stale">Part of the account could not be checked</StateMark> : null}
-      {findings.length > 0 ? (
+      {rows.length > 0 ? (
         <DataTable
           caption="The advisor's worst findings"
           columns={columns}
-          rows={findings.slice(0, MOST)}
+          rows={rows.slice(0, MOST)}
           rowId={(row) => row.id}
         />
+      ) : findings.length > 0 ? (
+        <p className="small ink2">
+          {findings[0]?.severity === 'critical' ? 'Nothing else is urgent.' : 'Nothing is urgent.'}
+        </p>
       ) : null}
     </Section>
   );

@@ -1,5 +1,6 @@
 import { screen, waitFor } from '@testing-library/react';
 import { expect, it } from 'vitest';
+import { FINDING } from '../../testing/responses/advisor';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { overviewOf } from '../../testing/responses/history';
@@ -19,4 +20,22 @@ it('lists only the advisor’s findings, and has it check when a fault is live',
   await screen.findByText(/ack_wait is shorter than the work takes/);
   await waitFor(() => expect(api.calls.filter((call) => call.endsWith('/advisor/actions/check'))).toHaveLength(1));
   expect(screen.queryByText(/Nobody subscribes/)).toBeNull();
+});
+
+it('names a stuck consumer and the storage once', async () => {
+  const { api } = renderApp(`/accounts/${IDS.account}`, freightState());
+  const stuck = { ...FINDING, id: `fnd_${'f'.repeat(24)}`, kind: 'consumer_stuck', severity: 'critical' };
+  api.amend('GET', /findings$/, { data: [stuck, FINDING] });
+  await screen.findByText('Nothing else is urgent.');
+  await screen.findByText('File storage, all replicas');
+  expect(screen.getAllByText('ORDERS / billing-worker')).toHaveLength(1);
+  expect(screen.queryByText('File storage')).toBeNull();
+});
+
+it('leads to a page that has the finding and its fix', async () => {
+  const { user } = renderApp(`/accounts/${IDS.account}`, freightState());
+  await user.click(await screen.findByText('ORDERS / billing-worker'));
+  expect((await screen.findByLabelText('Findings')).textContent).toContain(FINDING.title);
+  await user.click(screen.getByText('Fix'));
+  await screen.findByText('Raise ack_wait to 2 min');
 });

@@ -17,7 +17,7 @@ export function NeighbourList({ account, label, rows }: { account: string; label
   return (
     <ul className="neighbours" aria-label={label}>
       {(all ? rows : rows.slice(0, FIRST_SHOWN)).map(({ node, edge, role }) => (
-        <li key={`${edge.from} ${edge.to}`}>
+        <li key={`${edge.from} ${edge.kind} ${edge.to}`}>
           <div>
             <RelationLink account={account} node={node} />
             <div className="tiny ink3">
@@ -59,7 +59,7 @@ export function RelationsTab({ stream }: { stream: Stream }) {
   const { account_id: account, name } = stream;
   const parts = [
     ['in', 'Fed by', stream.subjects.length ? 'Clients that publish on its subjects.' : 'No source or connector.'],
-    ['out', 'Used by', 'No durable consumer, connector or mirror. A new consumer appears within a minute.'],
+    ['out', 'Used by', 'No durable consumer, connector or mirror.'],
     ['setting', 'Schemas and snapshots', 'No schema binding or snapshot schedule.'],
   ] as const;
   return (

@@ -15,9 +15,10 @@ import { bytes, count, dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { briefConfig, fromStream } from './stream-model';
 import { quorum } from '../lib/quorum';
-import { fullness, keepsWords } from '../lib/stream-words';
+import { keepsWords } from '../lib/stream-words';
 import { useDenied } from '../frame/permissions';
 import { useHere } from '../frame/here';
+import { ObjectFindings } from '../frame/ObjectFindings';
 import { GuardedLink } from '../frame/GuardedLink';
 import { Button, ButtonLink } from '../ui/Button';
 import { TabList } from '../ui/Code';
@@ -135,7 +136,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const [publishing, setPublishing] = useState<Publishing | null>(null);
   const own = stream.subjects[0];
   const noPublish = useDenied('messages:write') ?? (stream.superseded_by ? `${stream.superseded_by.stream} has taken over its subjects.` : own ? null : 'The stream has no subjects of its own.');
-  const finding = useStreamHealth(account, stream.name);
+  const health = useStreamHealth(account, stream.name);
   const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
   const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
   const tab = tabs.find((key) => TABS[key] === search.tab) ?? 'Messages';
@@ -156,7 +157,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         title={
           <>
             <span className="mono">{name}</span>
-            {stale ? <StateMark state="stale">Old values</StateMark> : !finding || finding.state === 'steady' ? null : <StateMark state={finding.state}>{finding.word}</StateMark>}
+            {stale ? <StateMark state="stale">Old values</StateMark> : stream.superseded_by || stream.sealed ? <StateMark state="held">{stream.superseded_by ? 'Replaced by its promoted mirror' : 'Sealed'}</StateMark> : null}
           </>
         }
         facts={
@@ -209,11 +210,9 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         <Note tone="fault" title={replicas.means}>
           Writes go on once a majority of its nodes is back. The page shows what was known last.
         </Note>
-      ) : stream.discard === 'new' && fullness(stream)?.percent === 100 && !stream.sealed && !stale ? (
-        <Note tone="fault" title={`Publishing to ${name} is refused.`}>
-          {bytes(stream.state.bytes)} in {count(stream.state.messages)} messages are all it may hold, and it refuses new ones when full. Raise the limit, purge, or let consumers work it off.
-        </Note>
-      ) : null}
+      ) : (
+        <ObjectFindings of={{ stream: name }} only={({ severity, target }) => severity !== 'info' || target.type !== 'consumer'} health={stale ? undefined : health} />
+      )}
       <RegionNotes stream={stream} />
       <Suspense>{archives ? <ArchiveNote stream={stream} /> : null}</Suspense>
       <div style={{ paddingBottom: 22 }}>

@@ -43,7 +43,7 @@ export function LagCell({ row }: { row: { lag_messages: string | null; lag_secon
   const tone = toneOf(row.health);
   return (
     <span className="line nowrap" style={{ justifyContent: 'flex-end' }}>
-      {row.lag_messages === '0' ? <span className="ink3">up to date</span> : lagTime(row)}
+      {row.lag_messages === '0' ? <span className="ink3">no backlog</span> : lagTime(row)}
       <span className="from-desk" style={{ width: 44 }}>
         <LevelTube thin percent={lagLevel(row)} tone={tone ?? 'water'} />
       </span>

@@ -50,8 +50,18 @@ export function neighboursOf({ nodes, edges }: Relations, stream: string): Neigh
     const inward = isStream(to) && to.stream === stream;
     if (!inward && from.stream !== stream) return [];
     const roles: Partial<Record<RelationEdge['kind'], string>> = inward
-      ? { mirror: 'Origin of this mirror', source: 'Source', dead_letters: `Dead letters from ${from.stream}` }
-      : { mirror: 'Mirror', source: 'Has this stream as a source', dead_letters: `Dead letters of ${from.name}` };
+      ? {
+          mirror: 'Origin of this mirror',
+          source: 'Source',
+          republish: 'Republishes into this stream',
+          dead_letters: `Dead letters from ${from.stream}`,
+        }
+      : {
+          mirror: 'Mirror',
+          source: 'Has this stream as a source',
+          republish: 'Stores what this stream republishes',
+          dead_letters: `Dead letters of ${from.name}`,
+        };
     const node = inward ? from : to;
     const side = edge.kind === 'schema' || edge.kind === 'snapshots' ? 'setting' : inward ? 'in' : 'out';
     return [{ node, edge, side, role: (node.kind !== 'external_stream' && roles[edge.kind]) || kindWords(node) }];

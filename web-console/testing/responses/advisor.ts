@@ -39,14 +39,14 @@ export const RULE: Rule = {
   ...STAMPS,
 };
 
-const FINDING: Finding = {
+export const FINDING: Finding = {
   id: 'fnd_0123456789abcdef01234567',
   kind: 'ack_wait_too_short',
   severity: 'warning',
   target: TARGET,
   title: 'ack_wait is shorter than the work takes',
   summary: 'One ack in a hundred takes 41 s or longer, but a message comes again after 30 s.',
-  evidence: [{ label: 'p99 of ack latency', value: 41, unit: 'seconds', text: '41 s' }],
+  evidence: [{ label: 'p99 of ack latency', value: 41, unit: 'seconds', text: '41 s', affected: false }],
   advice: 'For long jobs, workers can send in-progress acks instead.',
   fixes: [
     {
@@ -111,6 +111,12 @@ const one =
   ({ state, query }: Call) =>
     page(state.streams.has('ORDERS') && (query['filter[state]'] ?? 'open') === 'open' ? [row] : []);
 
+function findings(call: Call) {
+  const about = { stream: TARGET.stream, consumer: TARGET.name, type: TARGET.type, id: TARGET.id };
+  const wanted = Object.entries(about).every(([name, value]) => (call.query[`filter[${name}]`] ?? value) === value);
+  return wanted ? one(FINDING)(call) : page([]);
+}
+
 function status({ state }: Call) {
   const counts = { critical: 0, warning: Number(state.streams.has('ORDERS')), info: 0, dismissed: 0, omitted: 0 };
   return { checked_at: AT, complete: true, ...counts, settings: SETTINGS };
@@ -120,7 +126,7 @@ export const advisorRoutes = [
   routes(ACCOUNT, {
     'GET /advisor': status,
     'POST /advisor/actions/check': status,
-    'GET /findings': one(FINDING),
+    'GET /findings': findings,
     'GET /alerts': one(ALERT),
     'GET /alert-rules': one(RULE),
   }),
