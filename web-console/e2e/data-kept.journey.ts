@@ -118,7 +118,7 @@ test('the chosen message stays while the stream moves on, and is in the address'
   await expect(page.getByRole('region', { name: 'Payload as Text' })).toHaveText('two');
   await page.reload();
   await expect(page.getByRole('region', { name: 'Payload as Text' })).toHaveText('two');
-  await page.getByRole('button', { name: 'Let the viewer follow too' }).click();
+  await page.getByRole('button', { name: 'Follow the newest' }).click();
   await expect(page.getByRole('region', { name: 'Message 43' })).toBeVisible();
 
   await page.getByLabel('Only these subjects').fill('s0.none ');

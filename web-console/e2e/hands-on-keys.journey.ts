@@ -57,8 +57,11 @@ test('menus are opened, moved in and closed with keys, and give the focus back',
 test('a dialog keeps the focus while it is open and gives it back', async ({ page, url }) => {
   await page.goto(`${url}${A}/streams/FUEL_CARDS`);
   const inside = () => page.evaluate(() => document.activeElement?.closest('[role="dialog"]') !== null);
-  const terraform = page.getByRole('button', { name: 'Copy stream FUEL_CARDS as Terraform' });
+  const terraform = page.getByRole('button', { name: 'Copy as' });
   await terraform.focus();
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('menuitem', { name: 'nats command' })).toBeFocused();
+  await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('dialog')).toBeVisible();
   await expect.poll(inside).toBe(true);

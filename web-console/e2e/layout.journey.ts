@@ -18,11 +18,31 @@ test('the longest navigation is one column that fits 1366 by 680', async ({ page
   expect(await nav.locator('.nav-body').evaluate((body) => body.scrollHeight)).toBe(680);
 });
 
-test.describe('on a phone', () => {
-  test.use({ state: freightState(), viewport: { width: 390, height: 844 } });
+const withData = test.extend({ state: async ({}, use) => use(freightState()) });
 
-  test('a stream shows a message on the first screen', async ({ page, url }) => {
+for (const { rows, ...viewport } of [
+  { width: 1366, height: 680, rows: 8 },
+  { width: 390, height: 844, rows: 3 },
+]) {
+  withData(`a stream shows ${rows} messages at ${viewport.width} by ${viewport.height}`, async ({ page, api, url }) => {
+    api.amend('GET', /streams\/ORDERS$/, { description: 'Orders of all shops, from checkout to delivery. '.repeat(4) });
+    await page.setViewportSize(viewport);
     await page.goto(`${url}${A}/streams/ORDERS`);
-    await expect(page.getByRole('tabpanel').getByRole('row').nth(1)).toBeInViewport({ ratio: 1 });
+    await expect(page.getByText('3/3 in sync')).toBeVisible();
+    await expect(page.getByRole('tabpanel').getByRole('row').nth(rows)).toBeInViewport({ ratio: 0.99 });
+    await expect(page.getByText(/Discarded|Rejected|pg-01/)).toHaveCount(0);
   });
+}
+
+withData('a stream has seven tabs, and the address of a former tab opens its view', async ({ page, url }) => {
+  for (const [view, tab] of Object.entries({ Schemas: 'Config', History: 'Config', Sharing: 'Relations' })) {
+    await page.goto(`${url}${A}/streams/ORDERS?tab=${view.toLowerCase()}`);
+    await expect(
+      page.getByRole('tabpanel', { name: tab }).getByRole('button', { name: view, pressed: true }),
+    ).toBeVisible();
+  }
+  await expect(page.getByRole('tab')).toHaveCount(7);
+  await page.getByRole('tab', { name: 'Config' }).click();
+  await page.getByRole('button', { name: 'History' }).click();
+  await expect(page).toHaveURL(/tab=history/);
 });

@@ -11,7 +11,7 @@ test('a stream is created from input as people type it', async ({ page, state, u
   await page.getByLabel('Subjects').fill('jobs.#,');
   await page.getByRole('button', { name: 'Use jobs.>' }).click();
   await page.getByLabel('Maximum size', { exact: true }).pressSequentially('10 GB');
-  await expect(page.getByText('Read as 9.31 GiB (10,000,000,000 bytes)')).toBeVisible();
+  await expect(page.getByText('Read as')).toHaveCount(0);
   await page.getByLabel('Maximum age', { exact: true }).fill('0,5');
   await expect(page.getByText('Read as 12 hours')).toBeVisible();
 

@@ -70,7 +70,9 @@ for (const [from, targets] of imports) {
   }
 }
 if (faults.length > 0) {
-  faults.push(`Move the shared code into a file or folder that both already import, or pass it in. Do not add to ${LIST}.`);
+  faults.push(
+    `Move the shared code into a file or folder that both already import, or pass it in. Do not add to ${LIST}.`,
+  );
 }
 for (const edge of listed) faults.push(`${LIST}: remove ${edge}, which is no longer on a cycle.`);
 if (faults.length > 0) {

@@ -44,12 +44,13 @@ test('a stream is edited, shown as Terraform, purged by subject and deleted by n
   await expect(page.getByRole('heading', { level: 1, name: /^JOBS\b/ })).toBeVisible();
   await expect(page.getByText('Jobs to do').first()).toBeVisible();
 
-  await page.getByRole('button', { name: 'Copy stream JOBS as Terraform' }).click();
+  await page.getByRole('button', { name: 'Copy as' }).click();
+  await page.getByRole('menuitem', { name: 'Terraform' }).click();
   const terraform = page.getByRole('dialog');
   await expect(terraform.getByRole('region', { name: 'Terraform for stream JOBS' })).toContainText('description');
   await expect(terraform).toContainText(`terraform import penstock_stream.jobs ${owner.account}/JOBS`);
   await terraform.getByRole('button', { name: 'Close', exact: true }).first().click();
-  await expect(page.getByRole('button', { name: 'Copy stream JOBS as Terraform' })).toBeFocused();
+  await expect(page.getByRole('button', { name: 'Copy as' })).toBeFocused();
 
   await page.getByRole('button', { name: /More actions/ }).click();
   await page.getByRole('menuitem', { name: 'Purge stream' }).click();

@@ -93,7 +93,8 @@ export const DATA: readonly Shot[] = [
     await page.getByRole('dialog').waitFor();
   } },
   { name: 'stream-terraform', path: `${A}/streams/ORDERS`, act: async (page) => {
-    await page.getByRole('button', { name: 'Copy stream ORDERS as Terraform' }).click();
+    await page.getByRole('button', { name: 'Copy as' }).click();
+    await page.getByRole('menuitem', { name: 'Terraform' }).click();
     await page.getByRole('dialog').waitFor();
   } },
   { name: 'stream-bare', path: `${A}/streams/CUSTOMS_DECL` },

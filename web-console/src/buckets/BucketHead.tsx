@@ -8,18 +8,19 @@ import { api, dryBody, newIdempotencyKey } from '../api/client';
 import { asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { KvBucket, ObjectBucket } from '../api/types';
-import type { BucketKind } from './bucket-model';
+import { bucketCommand, type BucketKind, fromBucket } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
 import { bytes, dateTime } from '../lib/format';
 import { impactRows } from '../lib/impact-words';
 import { usePrefs } from '../lib/prefs';
 import { GuardedLink } from '../frame/GuardedLink';
+import { useHere } from '../frame/here';
 import { DangerDialog } from '../ui/DangerDialog';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { MoreActions } from '../ui/MoreActions';
 import { PageHead } from '../ui/Page';
 import { QuorumMark } from '../ui/QuorumMark';
-import { CopyTerraform } from '../ui/Terraform';
+import { CopyAs } from '../ui/CopyAs';
 import { noteDone } from '../ui/done-notes';
 import { KINDS } from './kinds';
 
@@ -34,6 +35,7 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
   const spec = KINDS[kind];
   const navigate = useNavigate();
   const refresh = useRefresh();
+  const { project } = useHere();
   const { zone } = usePrefs();
   const [deleting, setDeleting] = useState(false);
   const options = (dry: boolean) => ({ params: { path: { account, bucket: bucket.name }, header: { 'If-Match': bucket.etag }, query: dry ? { dry_run: true } : {} } });
@@ -70,12 +72,12 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
                 Share for mirroring
               </Link>
             ) : null}
-            {bucket.description ? <span>{bucket.description}</span> : null}
+            {bucket.description ? <span className="cut" title={bucket.description}>{bucket.description}</span> : null}
           </>
         }
         actions={
           <>
-            <CopyTerraform kind={kind === 'kv' ? 'kv_bucket' : 'object_bucket'} object={bucket} what={`bucket ${bucket.name}`} />
+            <CopyAs kind={kind === 'kv' ? 'kv_bucket' : 'object_bucket'} object={bucket} what={`bucket ${bucket.name}`} command={() => bucketCommand(fromBucket(kind, bucket), project.min_replicas)} />
             <GuardedLink needs={kind === 'kv' ? 'kv:write' : 'objects:write'} to={spec.edit} params={{ account, bucket: bucket.name }}>
               <IconPencil size={15} stroke={1.6} aria-hidden="true" />
               Edit

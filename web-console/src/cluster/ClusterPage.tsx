@@ -173,7 +173,6 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
               <th>Streams</th>
               <th>Replicas</th>
               <th className="from-desk">Leader</th>
-              <th className="from-desk from-1060">Group</th>
               <th className="num from-desk">Replica lag</th>
             </tr>
           </thead>
@@ -206,7 +205,6 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
                     <QuorumMark replicas={group.size} cluster={group.cluster} />
                   </td>
                   <td className="mono from-desk">{group.cluster?.leader ?? <span className="ink3">{found.state === 'solo' ? <Exact value="–" exact="with one replica there is nothing to elect" /> : 'none'}</span>}</td>
-                  <td className="mono ink2 from-desk from-1060">{group.name ?? <span className="ink3">–</span>}</td>
                   <td className="num from-desk">
                     {found.state === 'solo' || found.state === 'lost' ? (
                       <span className="ink3">{found.state === 'lost' ? <Exact value="–" exact="without a leader nobody counts" /> : 'only one'}</span>

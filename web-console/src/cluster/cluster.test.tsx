@@ -41,7 +41,7 @@ it('lists a stream whose only node is gone as offline, without figures', async (
 });
 
 it('shows leader, zones and margin on the stream page', async () => {
-  renderApp(`${A}/streams/ORDERS`, freightState());
+  renderApp(`${A}/streams/ORDERS?tab=config`, freightState());
   const replicas = await screen.findByRole('list', { name: 'Replicas' });
   expect(within(replicas).getByText('eu-a-1').closest('li')?.textContent).toContain('Leader');
   expect(await within(replicas).findByText('c')).toBeTruthy();

@@ -74,7 +74,7 @@ export function SharingPage() {
                 <StreamOffers account={account} />
               </Section>
               <Section title="Shared by this account">
-                <StreamShares account={account} empty={<p className="ink2">None. To let another account mirror a stream, open the stream and its tab Sharing.</p>} />
+                <StreamShares account={account} empty={<p className="ink2">None. To let another account mirror a stream, open the stream and choose Relations, then Sharing.</p>} />
               </Section>
             </>
           ) : name === 'Imports' ? (

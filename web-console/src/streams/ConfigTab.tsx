@@ -1,4 +1,3 @@
-import { IconPencil } from '@tabler/icons-react';
 import type { Stream } from '../api/types';
 import { streamCreateTabs } from '../lib/code-tabs';
 import { configValue } from '../lib/config-words';
@@ -6,7 +5,6 @@ import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { briefConfig, fromStream } from './stream-model';
 import { ManagedFields } from './ManagedFields';
-import { GuardedLink } from '../frame/GuardedLink';
 import { CodeTabs } from '../ui/Code';
 import { Section } from '../ui/Page';
 import { useHere } from '../frame/here';
@@ -59,13 +57,9 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
         <ManagedFields account={account} stream={stream.name} kind="stream" config={stream} />
       </div>
       <aside>
-        <div className="line" style={{ marginBottom: 12 }}>
-          <h2 className="h2 grow">The same as code</h2>
-          <GuardedLink needs="streams:write" to="/accounts/$account/streams/$stream/edit" params={{ account, stream: stream.name }}>
-            <IconPencil size={15} stroke={1.6} aria-hidden="true" />
-            Edit
-          </GuardedLink>
-        </div>
+        <h2 className="h2" style={{ marginBottom: 12 }}>
+          The same as code
+        </h2>
         <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(stream)), project.min_replicas, true)} label="The same stream as code" />
       </aside>
     </div>

@@ -8,14 +8,12 @@ import { useQuery } from '../api/use-query';
 import { useTail } from '../api/use-tail';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
-import { usePrefs } from '../lib/prefs';
 import { natsCommand } from '../lib/shell';
 import { exampleSubject } from '../onboarding/snippets';
 import type { StreamSearch } from '../messages/search';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
-import { StateMark } from '../ui/StateMark';
 import { Empty, Loading, NoMatch } from '../ui/states';
 import { ExportDialog } from '../messages/ExportDialog';
 import { FilterForm } from '../messages/FilterForm';
@@ -109,7 +107,7 @@ function Live(props: PartProps) {
 }
 
 function Stored({ run, ...props }: PartProps & { run: number }) {
-  const { account, stream, search, go } = props;
+  const { account, stream, search } = props;
   const list = useMessageList(account, stream.name, search, run);
   const rows = useMemo(() => list.rows.map(rowOf), [list.rows]);
   const error = list.query.error ? asApiError(list.query.error) : null;
@@ -122,7 +120,7 @@ function Stored({ run, ...props }: PartProps & { run: number }) {
   if (list.ended && rows.length === 0 && stream.state.messages === '0') return <NoMessageYet stream={stream} />;
   return (
     <>
-      {searching ? <ScanStatus list={list} /> : <Following search={search} go={go} />}
+      {searching ? <ScanStatus list={list} /> : null}
       {error && searching ? <ErrorLine error={error} /> : null}
       {list.query.isPending && !searching ? (
         <Loading what={`messages of ${stream.name}`} columns={['Sequence', 'Time', 'Subject', 'Size']} />
@@ -132,9 +130,7 @@ function Stored({ run, ...props }: PartProps & { run: number }) {
         <>
           <Split {...props} rows={rows} newestFirst={isNewestFirst(search)} />
           <div className="table-foot">
-            <span>
-              {count(rows.length)} of {count(stream.state.messages)}
-            </span>
+            <span>{count(rows.length)} shown. Reading here acknowledges nothing.</span>
             {list.ended ? null : (
               <Button blocked={list.running ? 'The next ones are being read.' : null} onClick={list.more}>
                 {isNewestFirst(search) ? 'Older' : 'Next'} {MESSAGES_A_PAGE}
@@ -150,27 +146,18 @@ function Stored({ run, ...props }: PartProps & { run: number }) {
   );
 }
 
-function Following({ search, go }: Pick<PartProps, 'search' | 'go'>) {
-  const { refreshSeconds } = usePrefs();
-  const latest = search.from === undefined;
+/** The button keeps its place while hidden, so that nothing moves under the press that chooses a message. */
+function FollowNewest({ search, go }: Pick<PartProps, 'search' | 'go'>) {
+  if (search.from !== undefined || isSearch(search)) return null;
   return (
-    <div className="line wrap small ink3 message-status">
-      {latest && refreshSeconds > 0 ? (
-        <StateMark state="work">Follows the newest, read every {refreshSeconds} s</StateMark>
-      ) : null}
-      {latest ? (
-        // It keeps its place while hidden, so that nothing moves under the press that chooses a message.
-        <button
-          type="button"
-          className="text-button"
-          style={{ visibility: search.message === undefined ? 'hidden' : 'visible' }}
-          onClick={() => go({})}
-        >
-          Let the viewer follow too
-        </button>
-      ) : null}
-      <span className="to-end tiny">Reads by sequence: no consumer is made, nothing is acknowledged</span>
-    </div>
+    <button
+      type="button"
+      className="text-button small"
+      style={{ visibility: search.message === undefined ? 'hidden' : 'visible' }}
+      onClick={() => go({})}
+    >
+      Follow the newest
+    </button>
   );
 }
 
@@ -190,6 +177,7 @@ function Split({ rows, newestFirst, ...props }: PartProps & { rows: MessageRow[]
         <>
           <RepublishButton account={account} stream={stream.name} message={message} onEdit={onPublish} />
           <DeleteMessage account={account} stream={stream} message={{ ...message, seq: message.seq ?? '0' }} onDeleted={() => go({})} />
+          <FollowNewest search={search} go={go} />
         </>
       )}
     />

@@ -1,7 +1,7 @@
 import { Menu } from '@mantine/core';
 import { IconPencil, IconSend, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { lazy, Suspense, useId, useState } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import { useQuery } from '../api/use-query';
 import { api, dryBody, newIdempotencyKey } from '../api/client';
 import { asApiError } from '../api/error';
@@ -21,15 +21,13 @@ import { useHere } from '../frame/here';
 import { ObjectFindings } from '../frame/ObjectFindings';
 import { GuardedLink } from '../frame/GuardedLink';
 import { Button, ButtonLink } from '../ui/Button';
-import { TabList } from '../ui/Code';
-import { CopyButton } from '../ui/Copy';
+import { CopyAs } from '../ui/CopyAs';
 import { DangerDialog } from '../ui/DangerDialog';
 import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
 import { MoreActions } from '../ui/MoreActions';
 import { PageHead, Section } from '../ui/Page';
 import { QuorumMark } from '../ui/QuorumMark';
 import { ZoneVessels } from './ZoneVessels';
-import { CopyTerraform } from '../ui/Terraform';
 import { StateMark } from '../ui/StateMark';
 import { SubjectList } from '../ui/SubjectChip';
 import { Loading, Note, Reconnecting } from '../ui/states';
@@ -40,29 +38,15 @@ import type { Publishing } from '../messages/PublishDialog';
 import { OriginsSection } from '../origins/OriginsSection';
 import { LostStream } from '../regions/LostStream';
 import { RegionNotes } from '../regions/RegionNotes';
-import { MessagesTab } from './MessagesTab';
 import { PurgeDialog } from './PurgeDialog';
-import { StreamGauge } from './StreamGauge';
+import { StreamLevel } from './StreamLevel';
+import { StreamTabs } from './StreamTabs';
 
 // The page opens on its messages, and the rest would take it over the first route's budget.
 const ArchiveSection = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveSection }));
 const ArchiveNote = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveNote }));
 const Dependents = lazy(async () => ({ default: (await import('./Relations')).Dependents }));
-const RelationsTab = lazy(async () => ({ default: (await import('./Relations')).RelationsTab }));
-const BindingsTab = lazy(async () => ({ default: (await import('../schemas/BindingsTab')).BindingsTab }));
-const CountersTab = lazy(async () => ({ default: (await import('../schedules/CountersTab')).CountersTab }));
-const SchedulesTab = lazy(async () => ({ default: (await import('../schedules/SchedulesTab')).SchedulesTab }));
-const ConfigTab = lazy(async () => ({ default: (await import('./ConfigTab')).ConfigTab }));
-const ConsumersTab = lazy(async () => ({ default: (await import('./ConsumersTab')).ConsumersTab }));
-const HistoryTab = lazy(async () => ({ default: (await import('./HistoryTab')).HistoryTab }));
-const SharingTab = lazy(async () => ({ default: (await import('./SharingTab')).SharingTab }));
-const SnapshotsTab = lazy(async () => ({ default: (await import('../snapshots/SnapshotsTab')).SnapshotsTab }));
-const SubjectsTab = lazy(async () => ({ default: (await import('./SubjectsTab')).SubjectsTab }));
-const StreamCharts = lazy(async () => ({ default: (await import('../history/StreamCharts')).StreamCharts }));
 const PublishDialog = lazy(async () => ({ default: (await import('../messages/PublishDialog')).PublishDialog }));
-
-const TABS = { Messages: undefined, Consumers: 'consumers', Relations: 'relations', Metrics: 'metrics', Subjects: 'subjects', Schemas: 'schemas', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
-type TabName = keyof typeof TABS;
 
 export function StreamPage() {
   const { account, stream: name } = useParams({ from: '/accounts/$account/streams/$stream/' });
@@ -131,22 +115,24 @@ interface DetailProps {
 function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const navigate = useNavigate();
   const refresh = useRefresh();
-  const id = useId();
+  const { project } = useHere();
   const [dialog, setDialog] = useState<'purge' | 'delete' | null>(null);
   const [publishing, setPublishing] = useState<Publishing | null>(null);
   const own = stream.subjects[0];
   const noPublish = useDenied('messages:write') ?? (stream.superseded_by ? `${stream.superseded_by.stream} has taken over its subjects.` : own ? null : 'The stream has no subjects of its own.');
   const health = useStreamHealth(account, stream.name);
-  const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
-  const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
-  const tab = tabs.find((key) => TABS[key] === search.tab) ?? 'Messages';
   const name = stream.name;
   const { zone } = usePrefs();
   const no = useDenied('streams:write');
   const noPurge = stream.deny_purge ? 'Purging is forbidden by its configuration' : null;
   const impact = useDeleteImpact(account, stream, dialog === 'delete');
   const replicas = quorum(stream.num_replicas, stream.cluster);
-  const cluster = useCluster(account, replicas.replicas.length > 1);
+  const inSync = replicas.replicas.filter(({ state }) => state === 'leader' || state === 'current').length === replicas.size && replicas.state === 'spare' && !stream.cluster?.scaling_from;
+  // While all replicas are in sync, the mark in the head says enough.
+  const showReplicas = replicas.state !== 'solo' && replicas.state !== 'unknown' && (!inSync || search.tab === 'config');
+  const cluster = useCluster(account, showReplicas);
+  // A standby's page is opened to check its lag or promote it, so those come first.
+  const standby = Boolean(stream.mirror && stream.failover);
   const archives = stream.state.archived_bytes !== undefined;
   const until = impact.data?.restorable_until ?? null;
 
@@ -169,12 +155,12 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
             ) : stream.subjects.length ? (
               <SubjectList subjects={stream.subjects} most={3} />
             ) : null}
-            {stream.mirror ? <a href="#origins">Lag and promotion</a> : null}
+            {stream.mirror && !standby ? <a href="#origins">Lag and promotion</a> : null}
             <span>{keepsWords(stream)}</span>
             <span className="line">
               {stream.storage === 'file' ? 'File' : 'Memory'} storage <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
             </span>
-            {stream.description ? <span>{stream.description}</span> : null}
+            {stream.description ? <span className="cut" title={stream.description}>{stream.description}</span> : null}
           </>
         }
         actions={
@@ -183,8 +169,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
               <IconSend size={15} stroke={1.6} aria-hidden="true" />
               Publish
             </Button>
-            <CopyAs stream={stream} />
-            <CopyTerraform kind="stream" object={stream} what={`stream ${name}`} />
+            <CopyAs kind="stream" object={stream} what={`stream ${name}`} command={() => streamAddCommand(briefConfig(fromStream(stream)), project.min_replicas)} />
             <GuardedLink needs="streams:write" to="/accounts/$account/streams/$stream/edit" params={{ account, stream: name }}>
               <IconPencil size={15} stroke={1.6} aria-hidden="true" />
               Edit
@@ -215,51 +200,16 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
       )}
       <RegionNotes stream={stream} />
       <Suspense>{archives ? <ArchiveNote stream={stream} /> : null}</Suspense>
-      <div style={{ paddingBottom: 22 }}>
-        <StreamGauge account={account} stream={stream} readAt={readAt} />
-        <Losses status={stream.status} />
-      </div>
-      {stream.mirror ? <OriginsSection of={stream} /> : null}
-      <TabList
-        id={id}
-        label={`Parts of ${name}`}
-        names={tabs}
-        chosen={tab}
-        counts={{ Consumers: stream.state.consumer_count, Subjects: stream.state.num_subjects, Schedules: stream.status?.schedules ? count(stream.status.schedules.count) : undefined }}
-        onChoose={(next) =>
-          void navigate({
-            to: '/accounts/$account/streams/$stream',
-            params: { account, stream: name },
-            search: TABS[next as TabName] ? { tab: TABS[next as TabName] as NonNullable<StreamSearch['tab']> } : {},
-            replace: true,
-            resetScroll: false,
-          })
-        }
-      />
-      <div role="tabpanel" style={{ paddingBottom: 22 }} id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
-        {tab === 'Messages' ? <MessagesTab account={account} stream={stream} search={search} onPublish={setPublishing} /> : null}
-        <Suspense>
-          {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
-          {tab === 'Relations' ? <RelationsTab stream={stream} /> : null}
-          {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
-          {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
-          {tab === 'Schemas' ? <BindingsTab stream={stream} /> : null}
-          {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
-          {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
-          {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}
-          {tab === 'Snapshots' ? <SnapshotsTab stream={stream} /> : null}
-          {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
-          {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
-        </Suspense>
-      </div>
+      <StreamLevel stream={stream} readAt={readAt} />
+      {standby ? <OriginsSection of={stream} /> : null}
+      <StreamTabs stream={stream} search={search} onPublish={setPublishing} />
       <div id="origins">
-        {stream.mirror ? null : <OriginsSection of={stream} />}
+        {standby ? null : <OriginsSection of={stream} />}
       </div>
       <Suspense>{archives ? <ArchiveSection stream={stream} /> : null}</Suspense>
-      {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
+      {showReplicas && (
         <Section
           title="Replicas"
-          aside={stream.cluster?.raft_group ? <>group <span className="mono">{stream.cluster.raft_group}</span></> : null}
           end={
             <Link to="/accounts/$account/cluster" params={{ account }}>
               Cluster
@@ -306,29 +256,5 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         <Suspense>{dialog === 'delete' ? <Dependents account={account} stream={name} title="These depend on it" /> : null}</Suspense>
       </DangerDialog>
     </>
-  );
-}
-
-/** What no publisher was told about. */
-function Losses({ status }: { status: Stream['status'] }) {
-  const { zone } = usePrefs();
-  if (!status) return null;
-  const refused = `Rejected fire-and-forget publishes: ${count(status.refused_without_reply)}`;
-  return (
-    <p className="line wrap small ink3" style={{ marginTop: 12, gap: '0 20px' }}>
-      <span>Discarded by limits: {count(status.discarded)}</span>
-      {status.refused_without_reply === '0' ? <span>{refused}</span> : <StateMark state="watch" className="wrap-words">{refused}</StateMark>}
-      {status.counted_since ? <span>Counted since {dateTime(status.counted_since, zone)}</span> : null}
-    </p>
-  );
-}
-
-function CopyAs({ stream }: { stream: Stream }) {
-  const { project } = useHere();
-  const config = briefConfig(fromStream(stream));
-  return (
-    <CopyButton className="copy-as" text={() => streamAddCommand(config, project.min_replicas)} what="stream as a nats command">
-      Copy as command
-    </CopyButton>
   );
 }

@@ -34,8 +34,6 @@ interface Props {
   outlets: readonly Outlet[];
   outletHead: string;
   noOutlets: React.ReactNode;
-  /** A phone leaves out the outlets, which the page lists elsewhere. */
-  brief?: boolean;
 }
 
 const ROW = 32;
@@ -91,7 +89,7 @@ function OutletPipes({ outlets }: { outlets: readonly Outlet[] }) {
 }
 
 /** In, stored, out: pipe width is the rate, the level is how full, the tubes are how far behind. */
-export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets, brief }: Props) {
+export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets }: Props) {
   const flowing = inflow.rate !== null && inflow.rate > 0;
   const width = pipeWidth(inflow.rate);
   const centred = outlets.length < 5 && outlets.length > 0;
@@ -130,7 +128,7 @@ export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets,
         </div>
       </div>
       {outlets.length ? <OutletPipes outlets={outlets} /> : null}
-      <div className={brief ? 'outlets brief' : 'outlets'} style={centred ? ({ '--centre': `${Math.max(0, (TANK - outlets.length * ROW) / 2)}px` } as React.CSSProperties) : undefined}>
+      <div className="outlets" style={centred ? ({ '--centre': `${Math.max(0, (TANK - outlets.length * ROW) / 2)}px` } as React.CSSProperties) : undefined}>
         {outlets.length ? (
           <div className="outlets-head label" aria-hidden="true">
             <span>{outletHead}</span>

@@ -6,6 +6,7 @@ import { usePrefs } from '../lib/prefs';
 import { readCount, readIncrement, readPercent, readSequence } from '../lib/typed/count';
 import { durationsWords, readDuration, readDurations } from '../lib/typed/duration';
 import { readMoney } from '../lib/typed/money';
+import { isPlain } from '../lib/typed/plain';
 import { readRate } from '../lib/typed/rate';
 import type { Reading } from '../lib/typed/reading';
 import { readSize, SIZE_UNITS, type SizeUnit, sizeWords } from '../lib/typed/size';
@@ -38,9 +39,13 @@ interface TypedProps<T, Unit extends string> extends Props, Partial<UnitProps<Un
   units?: readonly Unit[];
   /** The text is words and numbers, so a phone shows its whole keyboard. */
   worded?: boolean;
+  /** A bare number counts in a unit that the field does not show. */
+  unitImplied?: boolean;
+  /** The value depends on more than the text, such as the time zone. */
+  alwaysExplained?: boolean;
 }
 
-/** A field whose text a parser reads. It shows the value understood, or asks which of two is meant. */
+/** A field whose text a parser reads. It explains a value that is not obvious, or asks which of two is meant. */
 function TypedField<T, Unit extends string>(props: TypedProps<T, Unit>) {
   const { label, value, onChange, onBlur, help, placeholder = 'no limit', reading, unit, onUnit, units } = props;
   const [first] = useState({ value, unit });
@@ -61,7 +66,8 @@ function TypedField<T, Unit extends string>(props: TypedProps<T, Unit>) {
     ) : (
       props.error
     );
-  const understood = reading.state === 'value' && (!untouched || ownUnit) ? props.words(reading.value) : null;
+  const plain = !props.alwaysExplained && isPlain(value, units ? Boolean(onUnit) : !props.unitImplied);
+  const understood = reading.state === 'value' && !plain && (!untouched || ownUnit) ? props.words(reading.value) : null;
   return (
     <Field
       label={label}
@@ -117,7 +123,7 @@ export function DurationField(props: Props & UnitProps<FormUnit>) {
 }
 
 export function DurationsField(props: Props) {
-  return <TypedField {...props} reading={readDurations(props.value)} words={durationsWords} worded />;
+  return <TypedField {...props} reading={readDurations(props.value)} words={durationsWords} worded unitImplied />;
 }
 
 export function CountField(props: Props) {
@@ -126,7 +132,7 @@ export function CountField(props: Props) {
 
 export function RateField({ size, ...props }: Props & { size: boolean }) {
   const words = (rate: number) => `${size ? sizeWords(rate) : count(rate)} a second`;
-  return <TypedField {...props} reading={readRate(props.value, size)} words={words} worded />;
+  return <TypedField {...props} reading={readRate(props.value, size)} words={words} worded unitImplied={size} />;
 }
 
 export function SequenceField(props: Props) {
@@ -160,6 +166,7 @@ export function TimeField({ placeholder = '2026-11-30 09:00', ...props }: Props)
       reading={readTime(props.value, { zone, now })}
       words={(iso) => timeWords(iso, zone)}
       worded
+      alwaysExplained
     />
   );
 }

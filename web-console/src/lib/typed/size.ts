@@ -1,4 +1,4 @@
-import { bytes, exactBytes } from '../format';
+import { exactBytes } from '../format';
 import { numberAndUnit, plainText, times } from './decimal';
 import { ambiguous, EMPTY, type Reading, saysNothing, tidy, value, wrong } from './reading';
 
@@ -45,12 +45,16 @@ export function readSize(typed: string, bare: SizeUnit): Reading<number> {
   return value(Number(whole));
 }
 
-/** "10 GiB (10,737,418,240 bytes)". */
-export function sizeWords(size: number): string {
-  return size < 1024 ? bytes(size) : `${bytes(size)} (${exactBytes(size)})`;
-}
-
 const EXACT_UNITS = ['TiB', 'TB', 'GiB', 'GB', 'MiB', 'MB', 'KiB', 'KB'] as const;
+const factorOf = (unit: string) => Number(FACTORS.get(unit.toLowerCase()));
+
+/** A size without rounding, in the largest unit that needs at most two decimals: "40 GB", "1.5 GiB". */
+export function sizeWords(size: number): string {
+  const unit = EXACT_UNITS.find(
+    (name) => size >= factorOf(name) && ((size % factorOf(name)) * 100) % factorOf(name) === 0,
+  );
+  return unit ? `${size / factorOf(unit)} ${unit}` : exactBytes(size);
+}
 
 /**
  * What a field shows of a stored size: a whole number of the largest unit that fits. A negative size is no limit, and
@@ -58,7 +62,6 @@ const EXACT_UNITS = ['TiB', 'TB', 'GiB', 'GB', 'MiB', 'MB', 'KiB', 'KB'] as cons
  */
 export function sizeField(size: number, fallback: SizeUnit): { text: string; unit: SizeUnit } {
   if (size < 0 || !Number.isSafeInteger(size)) return { text: '', unit: fallback };
-  const factorOf = (unit: string) => Number(FACTORS.get(unit.toLowerCase()));
   const unit = EXACT_UNITS.find((name) => size > 0 && size % factorOf(name) === 0) ?? 'B';
   return { text: String(size / factorOf(unit)), unit };
 }
