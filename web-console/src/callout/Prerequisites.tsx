@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useGroups, useUsers } from '../api/queries';
 import { useHere } from '../frame/here';
-import { NewTabLink } from '../help/links';
+import { NewTabLink } from '../ui/help-links';
 import { plural } from '../lib/format';
 import { StateMark } from '../ui/StateMark';
 import { Empty } from '../ui/states';

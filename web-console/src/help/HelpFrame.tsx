@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { type ReactNode, useEffect } from 'react';
 import { Brand } from '../ui/Page';
-import { OperatorLinks } from './links';
+import { OperatorLinks } from '../ui/help-links';
 import './help.css';
 
 interface Props {

@@ -3,8 +3,8 @@ import { IconHelp } from '@tabler/icons-react';
 import { useMatches } from '@tanstack/react-router';
 import { Button } from '../ui/Button';
 import { menuLook } from '../ui/menu-look';
-import { useOperatorLinks } from './links';
-import { helpForRoute } from './topics';
+import { useOperatorLinks } from '../ui/help-links';
+import { helpForRoute } from '../lib/help-topics';
 
 export function HelpMenu() {
   const route = useMatches().at(-1)?.fullPath ?? '';

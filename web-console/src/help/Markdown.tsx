@@ -4,7 +4,7 @@ import { createElement, Fragment, type ReactNode } from 'react';
 import type { CodeLanguage } from '../lib/highlight';
 import { Code } from '../ui/Code';
 import { CopyButton } from '../ui/Copy';
-import { NewTabLink } from './links';
+import { NewTabLink } from '../ui/help-links';
 import { headingId, nameOf, resolveLink } from './manual';
 
 const LANGUAGES: Record<string, CodeLanguage> = {

@@ -4,7 +4,7 @@ import { contentsOf, GUIDE_PAGES } from './contents';
 import { images, texts } from './files';
 import { headingId, nameOf, readManual, resolveLink } from './manual';
 import { type ApiDocument, curlExample, operationsOf, typeText } from './openapi';
-import { helpForError, helpForRoute, TOPICS } from './topics';
+import { helpForError, helpForRoute, TOPICS } from '../lib/help-topics';
 
 const pages = readManual(texts);
 

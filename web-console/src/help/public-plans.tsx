@@ -1,7 +1,7 @@
 import { api, body } from '../api/client';
 import { useQuery } from '../api/use-query';
 import { money } from '../lib/money';
-import { NewTabLink } from './links';
+import { NewTabLink } from '../ui/help-links';
 
 /** The public plans in the catalogue's default currency, cheapest first. */
 export function usePublicPlans() {

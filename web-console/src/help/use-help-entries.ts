@@ -1,7 +1,7 @@
 import { useNavigate } from '@tanstack/react-router';
 import type { Entry } from '../frame/palette-match';
 import { GUIDE_PAGES } from './contents';
-import { useOperatorLinks } from './links';
+import { useOperatorLinks } from '../ui/help-links';
 
 /** The palette's entries for the manual and the operator's pages. */
 export function useHelpEntries(): Entry[] {

@@ -1,5 +1,5 @@
 import type { RateLimits } from '../api/types';
-import { limitText } from '../billing/model/limits';
+import { bytes, count } from './format';
 import { readRate } from './typed/rate';
 import { problemOf, valueOf } from './typed/reading';
 import { sizeField } from './typed/size';
@@ -17,7 +17,7 @@ export const RATES: readonly { rate: Rate; label: string }[] = [
 export const NO_RATES: RateLimits = { messages: -1, bytes: -1, api_calls: -1, connects: -1 };
 
 export function rateText(rate: Rate, amount: number): string {
-  return amount < 0 ? 'no limit' : `${limitText(rate, amount)}/s`;
+  return amount < 0 ? 'no limit' : `${rate === 'bytes' ? bytes(amount) : count(amount)}/s`;
 }
 
 function fieldText(rate: Rate, amount: number): string {

@@ -1,7 +1,7 @@
 import { type ReactElement, useState } from 'react';
 import { api, body } from '../api/client';
 import { sameOriginPath } from '../frame/session';
-import { TermsNotice } from '../help/links';
+import { TermsNotice } from '../ui/help-links';
 import { passwordProblem } from '../lib/password';
 import { useCall } from '../lib/use-call';
 import { Button } from '../ui/Button';

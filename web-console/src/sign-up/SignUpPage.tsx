@@ -3,7 +3,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, body } from '../api/client';
 import { ApiError, asApiError } from '../api/error';
-import { TermsNotice } from '../help/links';
+import { TermsNotice } from '../ui/help-links';
 import { PriceSummary } from '../help/public-plans';
 import { inputProps } from '../lib/form-input';
 import { AuthFrame } from '../ui/AuthFrame';

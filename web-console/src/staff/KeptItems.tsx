@@ -1,5 +1,5 @@
 import { type RegionKeptItems, useKeptItems } from './api';
-import { NewTabLink } from '../help/links';
+import { NewTabLink } from '../ui/help-links';
 import { bytes, count, plural } from '../lib/format';
 import { shell } from '../lib/shell';
 import { Command } from '../ui/Copy';

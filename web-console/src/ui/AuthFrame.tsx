@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useEffect } from 'react';
-import { NewTabLink, OperatorLinks } from '../help/links';
+import { NewTabLink, OperatorLinks } from './help-links';
 import { Brand } from './Page';
 
 function Turbine({ turning }: { turning: boolean }) {

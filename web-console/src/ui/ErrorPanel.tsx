@@ -1,6 +1,6 @@
 import { IconRefresh } from '@tabler/icons-react';
 import type { ApiError } from '../api/error';
-import { ErrorHelp } from '../help/links';
+import { ErrorHelp } from './help-links';
 import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { Button } from './Button';

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { api, body } from '../api/client';
 import { useQuery } from '../api/use-query';
-import { helpForError } from './topics';
+import { helpForError } from '../lib/help-topics';
 
 const LABELS = [
   ['support', 'Contact support'],
