@@ -114,7 +114,7 @@ final class UpCommand implements Callable<Integer> {
         System.out.printf(
                 """
 
-                  Demo login   %s  password %s      sign in at %s
+                  Demo login   %s  password %s      sign in at %s/auth/login
                   Credentials  %s
                   Try          nats --server %s --creds '%4$s' sub 'orders.>'
                 """, login.email(), login.password(), stack.consoleUrl(), demo.credentials(), stack.clientUrl());
