@@ -28,6 +28,7 @@ for (const { rows, ...viewport } of [
     api.amend('GET', /streams\/ORDERS$/, { description: 'Orders of all shops, from checkout to delivery. '.repeat(4) });
     await page.setViewportSize(viewport);
     await page.goto(`${url}${A}/streams/ORDERS`);
+    await expect(page.getByRole('group', { name: 'Findings' })).toBeVisible();
     await expect(page.getByText('3/3 in sync')).toBeVisible();
     await expect(page.getByRole('tabpanel').getByRole('row').nth(rows)).toBeInViewport({ ratio: 0.99 });
     await expect(page.getByText(/Discarded|Rejected|pg-01/)).toHaveCount(0);

@@ -141,14 +141,15 @@ function BindingList({ stream, current }: { stream: Stream; current: Bindings })
 }
 
 function RecentViolations({ current: { stream, checks } }: { current: Bindings }) {
+  const tally = Object.entries({
+    checked: checks?.checked,
+    rejected: checks?.rejected,
+    'stored with a warning': checks?.warned,
+  })
+    .flatMap(([what, amount = '0']) => (amount === '0' ? [] : `${count(amount)} ${what}`))
+    .join(', ');
   return (
-    <Section
-      title="Recent violations"
-      aside={
-        checks &&
-        `${count(checks.checked)} checked, ${count(checks.rejected)} rejected and ${count(checks.warned)} stored with a warning by the current leader`
-      }
-    >
+    <Section title="Recent violations" aside={tally && `${tally} by the current leader`}>
       {checks?.violations.length ? (
         <ViolationTable stream={stream} violations={checks.violations} />
       ) : (

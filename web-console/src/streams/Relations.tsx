@@ -60,7 +60,6 @@ export function RelationsTab({ stream }: { stream: Stream }) {
   const parts = [
     ['in', 'Fed by', stream.subjects.length ? 'Clients that publish on its subjects.' : 'No source or connector.'],
     ['out', 'Used by', 'No durable consumer, connector or mirror.'],
-    ['setting', 'Schemas and snapshots', 'No schema binding or snapshot schedule.'],
   ] as const;
   return (
     <Listing query={useRelations(account, { stream: name })} what="the relations">

@@ -1,6 +1,6 @@
 import { useMemo } from 'react';
 import type { Stream } from '../api/types';
-import { big, bytes, count, dateTime, lastTime, rate, span } from '../lib/format';
+import { big, bytes, count, dateTime, fromNow, rate, span } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { fullness } from '../lib/stream-words';
 import { useNow } from '../lib/use-now';
@@ -31,12 +31,12 @@ export function StreamLevel({ stream, readAt }: { stream: Stream; readAt: number
           {percent < 1 ? 'under 1' : Math.floor(percent)}% full
         </span>
       ) : null}
-      {!empty && state.first_time ? <span>Oldest {span(now - Date.parse(state.first_time))}</span> : null}
-      {inflow ? (
-        <span>In: {rate(inflow)}</span>
-      ) : !empty && state.last_time ? (
-        <span>In: {lastTime(state.last_time, now)}</span>
+      {!empty && state.first_time && state.last_time ? (
+        <span>
+          Oldest {span(now - Date.parse(state.first_time))} ago, newest {fromNow(state.last_time, now)}
+        </span>
       ) : null}
+      {inflow ? <span>{rate(inflow)} in</span> : null}
       {stream.status ? <Losses status={stream.status} /> : null}
     </section>
   );
