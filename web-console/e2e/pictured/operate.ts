@@ -14,6 +14,12 @@ export const OPERATE: readonly Shot[] = [
     await page.keyboard.press('Control+k');
     await page.getByRole('combobox').fill('ord');
   } },
+  { name: 'selection', path: `${A}/streams`, act: (page) => page.getByLabel('Select PAYMENTS', { exact: true }).check() },
+  { name: 'selection-delete', path: `${A}/streams`, before: (api) => api.amend('GET', /streams\/PAYMENTS$/, { managed_fields: ['max_age'] }), act: async (page) => {
+    await page.getByLabel('Select all shown').check();
+    await page.getByRole('button', { name: 'Delete', exact: true }).click();
+    await page.getByLabel(/to go on/).waitFor();
+  } },
   { name: 'keys', path: `${A}/streams`, act: async (page) => {
     await page.keyboard.press('?');
     await page.getByRole('dialog').waitFor();

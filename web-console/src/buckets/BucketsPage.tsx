@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
-import { useCallback, useRef, useState } from 'react';
+import { useCallback, useMemo, useRef, useState } from 'react';
 import { useKvBuckets, useObjectBuckets } from '../api/resources';
 import type { KvBucket, ObjectBucket } from '../api/types';
 import { useDenied } from '../frame/permissions';
@@ -11,6 +11,7 @@ import { bytes, count, exactBytes, plural } from '../lib/format';
 import { leaderless } from '../lib/quorum';
 import { Button, ButtonLink } from '../ui/Button';
 import { Command } from '../ui/Copy';
+import { type Column, DataTable } from '../ui/DataTable';
 import { Held } from '../ui/Held';
 import { KeysHint } from '../ui/KeysHint';
 import { Listing } from '../ui/Listing';
@@ -21,6 +22,9 @@ import { Exact } from '../ui/Tip';
 import { Empty, NoMatch } from '../ui/states';
 import { useTableKeys } from '../ui/use-table-keys';
 import { KINDS } from './kinds';
+import { SelectionBar } from '../ui/selection/SelectionBar';
+import { useSelection } from '../ui/use-selection';
+import { deleteBuckets } from './bulk-actions';
 
 type Bucket = KvBucket | ObjectBucket;
 
@@ -41,6 +45,20 @@ function BucketMark({ bucket }: { bucket: Bucket }) {
   return 'sealed' in bucket && bucket.sealed ? <StateMark state="held" hidden="Sealed" /> : <StateMark state="steady" hidden="Works" />;
 }
 
+function bucketColumns(account: string, kind: BucketKind): Column<Bucket>[] {
+const columns: Column<Bucket>[] = [
+{ id: 'name', header: 'Name', cell: (bucket) => <span className="line"><BucketMark bucket={bucket} /><Link className="resource" to={KINDS[kind].detail} params={{ account, bucket: bucket.name }}>{bucket.name}</Link></span> },
+{ id: 'description', header: 'Description', className: 'from-desk from-1060', cellClassName: 'ink3 aside-cell', cell: ({ description }) => <div className="cut" title={description || undefined}>{description}</div> },
+{ id: 'values', header: 'Values', className: 'num', cell: (bucket) => 'values' in bucket && <Held cluster={bucket.cluster}><span className={bucket.values ? undefined : 'ink3'}>{count(bucket.values)}</span></Held> },
+{ id: 'size', header: 'Size', className: 'num', cell: (bucket) => <><Held cluster={bucket.cluster}><Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} /></Held>{bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}</> },
+{ id: 'history', header: 'History', className: 'num from-desk', cell: (bucket) => 'history' in bucket && bucket.history },
+{ id: 'ttl', header: 'Time to live', className: 'num from-desk', cellClassName: 'ink2', cell: ({ ttl }) => parseDuration(ttl) ? durationShort(ttl) : 'no limit' },
+{ id: 'storage', header: 'Storage', className: 'from-desk', cellClassName: 'ink2', cell: ({ storage }) => storage },
+{ id: 'replicas', header: 'Replicas', className: 'from-desk', cell: (bucket) => <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} /> },
+];
+return columns.filter(({ id }) => kind === 'kv' || (id !== 'values' && id !== 'history'));
+}
+
 function Buckets({ account, kind, query }: { account: string; kind: BucketKind; query: UseQueryResult<Bucket[]> }) {
   const spec = KINDS[kind];
   const navigate = useNavigate();
@@ -52,7 +70,9 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   const held = unled ? `${count(unled)} without a leader` : `${bytes(all.reduce((sum, bucket) => sum + bucket.bytes, 0))} stored`;
   const rows = all.filter((bucket) => bucket.name.toLowerCase().includes(wanted.trim().toLowerCase()));
   const open = useCallback((bucket: Bucket) => void navigate({ to: spec.detail, params: { account, bucket: bucket.name } }), [navigate, spec.detail, account]);
-  const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter });
+  const selection = useSelection({ scope: `${account}/${kind}`, rows, id: nameOf });
+  const columns = useMemo(() => bucketColumns(account, kind), [account, kind]);
+  const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter, selection });
   const create = no ? (
     <Button look="primary" blocked={no}>
       <IconPlus size={15} stroke={1.8} aria-hidden="true" />
@@ -92,61 +112,18 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                 There {all.length === 1 ? 'is one bucket' : `are ${count(all.length)} buckets`} without the filter.
               </NoMatch>
             ) : (
-              <table className="sticky pick">
-                <caption className="vh">{spec.plural}</caption>
-                <thead>
-                  <tr>
-                    <th>Name</th>
-                    <th className="from-desk from-1060">Description</th>
-                    {kind === 'kv' ? <th className="num">Values</th> : null}
-                    <th className="num">Size</th>
-                    {kind === 'kv' ? <th className="num from-desk">History</th> : null}
-                    <th className="num from-desk">Time to live</th>
-                    <th className="from-desk">Storage</th>
-                    <th className="from-desk">Replicas</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {rows.map((bucket) => (
-                    <tr key={bucket.name} id={`row-${bucket.name}`} className={active === bucket.name ? 'at-keys' : undefined} onClick={() => open(bucket)}>
-                      <td>
-                        <span className="line">
-                          <BucketMark bucket={bucket} />
-                          <Link className="resource" to={spec.detail} params={{ account, bucket: bucket.name }} onClick={(event) => event.stopPropagation()}>
-                            {bucket.name}
-                          </Link>
-                        </span>
-                      </td>
-                      <td className="ink3 from-desk from-1060 aside-cell" title={bucket.description || undefined}>
-                        <div className="cut">{bucket.description}</div>
-                      </td>
-                      {'values' in bucket ? <td className={bucket.values ? 'num' : 'num ink3'}><Held cluster={bucket.cluster}>{count(bucket.values)}</Held></td> : null}
-                      <td className="num">
-                        <Held cluster={bucket.cluster}>
-                          <Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} />
-                        </Held>
-                        {bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}
-                      </td>
-                      {'history' in bucket ? <td className="num from-desk">{bucket.history}</td> : null}
-                      <td className="num ink2 from-desk">{parseDuration(bucket.ttl) ? durationShort(bucket.ttl) : 'no limit'}</td>
-                      <td className="ink2 from-desk">{bucket.storage === 'file' ? 'file' : 'memory'}</td>
-                      <td className="from-desk">
-                        <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} />
-                      </td>
-                    </tr>
-                  ))}
-                </tbody>
-              </table>
+              <DataTable caption={spec.plural} className="sticky" columns={columns} rows={rows} rowId={nameOf} onOpen={open} active={active} selection={selection} />
             )}
             <div className="table-foot">
               <span>
                 {rows.length} of {all.length}
               </span>
-              <KeysHint copies="name" />
+              <KeysHint copies="name" selects />
             </div>
           </>
         )}
       </Listing>
+      <SelectionBar selection={selection} noun="bucket" actions={[deleteBuckets(account, kind, no)]} />
     </>
   );
 }

@@ -13,9 +13,16 @@ import { Empty } from '../ui/states';
 import { type Connector, useConnectors } from './api';
 import { ConnectorState } from './parts';
 import { CAUSES, isInbound, remoteName, TYPES } from './words';
+import { SelectionBar } from '../ui/selection/SelectionBar';
+import { useSelection } from '../ui/use-selection';
+import { useConnectorActions } from './bulk-actions';
+import { useTableKeys } from '../ui/use-table-keys';
 
 const detail = ({ account_id: account, id }: Connector) =>
   ({ to: '/accounts/$account/connectors/$connector', params: { account, connector: id } }) as const;
+
+const idOf = ({ id }: Connector) => id;
+const nameOf = ({ name }: Connector) => name;
 
 const COLUMNS: Column<Connector>[] = [
   {
@@ -65,6 +72,11 @@ export function ConnectorsPage() {
   const account = useHere().account.id;
   const navigate = useNavigate();
   const connectors = useConnectors(account);
+  const rows = connectors.data ?? [];
+  const open = (row: Connector) => void navigate(detail(row));
+  const selection = useSelection({ scope: account, rows, id: idOf, name: nameOf });
+  const active = useTableKeys({ rows, id: idOf, onOpen: open, copy: nameOf, selection });
+  const actions = useConnectorActions();
   const create = (
     <GuardedLink needs="connectors:write" look="primary" to="/accounts/$account/connectors/~new" params={{ account }}>
       <IconPlus size={15} stroke={1.8} aria-hidden="true" />
@@ -83,20 +95,23 @@ export function ConnectorsPage() {
     <>
       <PageHead tab="Connectors" title="Connectors" actions={create} />
       <Listing query={connectors} what="connectors" columns={['Connector', 'State', 'Lag']} empty={empty}>
-        {(rows) => (
+        {() => (
           <>
             <DataTable
               caption="Connectors"
               columns={COLUMNS}
               rows={rows}
-              rowId={({ id }) => id}
-              onOpen={(row) => void navigate(detail(row))}
+              rowId={idOf}
+              onOpen={open}
+              active={active}
+              selection={selection}
               className={connectors.error ? 'stale-values' : undefined}
             />
             <MoreRows pages={connectors} />
           </>
         )}
       </Listing>
+      <SelectionBar selection={selection} noun="connector" actions={actions} />
     </>
   );
 }

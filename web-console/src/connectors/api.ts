@@ -1,4 +1,4 @@
-import { api, body } from '../api/client';
+import { api, body, dryBody } from '../api/client';
 import { asApiError } from '../api/error';
 import { useRelations } from '../api/relations';
 import { useList } from '../api/resources';
@@ -68,6 +68,10 @@ export async function changeConnector(connector: Connector, patch: ConnectorPatc
     headers: { 'Content-Type': 'application/merge-patch+json' },
     body: patch,
   });
+}
+
+export async function checkDeletion(connector: Connector) {
+  return dryBody(await api.DELETE(ONE, { params: { ...ifUnchanged(connector), query: { dry_run: true } } }));
 }
 
 export async function deleteConnector(connector: Connector): Promise<void> {

@@ -13,6 +13,9 @@ import { NoMatch } from '../ui/states';
 import { useTableKeys } from '../ui/use-table-keys';
 import { changed, SampleWords, sortIn, sortText, TextFilter } from '../streams/list-parts';
 import { consumerColumns } from './consumer-columns';
+import { SelectionBar } from '../ui/selection/SelectionBar';
+import { useSelection } from '../ui/use-selection';
+import { useConsumerActions } from './bulk-actions';
 
 interface Props {
   account: string;
@@ -51,80 +54,86 @@ export function ConsumerList({ account, stream, search, onSearch, empty, action 
       }),
     [navigate, account],
   );
-  const active = useTableKeys({ rows, id: consumerId, onOpen: open, copy: nameOf, filter });
+  const selection = useSelection({ scope: account, rows, id: consumerId, disabled: query.isPlaceholderData });
+  const actions = useConsumerActions(account);
+  const active = useTableKeys({ rows, id: consumerId, onOpen: open, copy: nameOf, filter, selection });
   const set = (change: Parameters<typeof changed<ConsumersSearch>>[1]) => onSearch(changed(search, change));
 
   return (
-    <Listing
-      query={{ ...query, data: query.first }}
-      what="consumers"
-      columns={['Name', 'Filter', 'Behind', 'Unacknowledged']}
-      isEmpty={({ counts, sample }) => counts.consumers === 0 && sample.complete}
-      empty={empty}
-    >
-      {({ counts, sample, total }) => (
-        <>
-          <div className="toolbar" style={{ flexWrap: 'wrap', marginTop: stream === undefined ? undefined : 12 }}>
-            <TextFilter
-              ref={filter}
-              label="Filter consumers"
-              placeholder="Name, stream or subject"
-              value={search.q ?? ''}
-              onChange={(q) => set({ q })}
-            />
-            <Views
-              label="Views"
-              className="to-end"
-              value={search.view ?? 'all'}
-              onChange={(value) => set({ view: value === 'all' ? undefined : value })}
-              options={[
-                { value: 'all', label: `All ${count(counts.consumers)}` },
-                { value: 'needs_look', label: `Needs a look ${count(counts.needs_look)}` },
-                { value: 'held', label: `Paused ${count(counts.held)}` },
-              ]}
-            />
-            {action}
-          </div>
-          <p className="small ink3">
-            <SampleWords sample={sample} />
-            {counts.consumers < sample.consumers
-              ? ` The list has ${count(counts.consumers)} of ${count(sample.consumers)}.`
-              : ''}
-          </p>
-          {rows.length === 0 ? (
-            <NoMatch
-              title="No consumer matches"
-              filters={[
-                ...(search.q ? [{ name: 'text', value: search.q, onRemove: () => set({ q: undefined }) }] : []),
-                ...(search.view
-                  ? [{ name: 'view', value: VIEW_WORDS[search.view], onRemove: () => set({ view: undefined }) }]
-                  : []),
-              ]}
-              onClear={() => set({ q: undefined, view: undefined })}
-            >
-              {plural(counts.consumers, 'consumer')} without the filters.
-            </NoMatch>
-          ) : (
-            <DataTable
-              caption={stream === undefined ? 'Consumers of all streams' : `Consumers of ${stream}`}
-              className={stale ? 'sticky stale-values' : 'sticky'}
-              columns={columns}
-              rows={rows}
-              rowId={consumerId}
-              sort={sort}
-              onSort={(next) => set({ sort: sortText(next) })}
-              onOpen={open}
-              active={active}
-            />
-          )}
-          <MoreRows pages={query}>
-            <span>
-              {count(total)} in all{sort ? '' : ', trouble first, then furthest behind'}
-            </span>
-            <KeysHint copies="name" />
-          </MoreRows>
-        </>
-      )}
-    </Listing>
+    <>
+      <Listing
+        query={{ ...query, data: query.first }}
+        what="consumers"
+        columns={['Name', 'Filter', 'Behind', 'Unacknowledged']}
+        isEmpty={({ counts, sample }) => counts.consumers === 0 && sample.complete}
+        empty={empty}
+      >
+        {({ counts, sample, total }) => (
+          <>
+            <div className="toolbar" style={{ flexWrap: 'wrap', marginTop: stream === undefined ? undefined : 12 }}>
+              <TextFilter
+                ref={filter}
+                label="Filter consumers"
+                placeholder="Name, stream or subject"
+                value={search.q ?? ''}
+                onChange={(q) => set({ q })}
+              />
+              <Views
+                label="Views"
+                className="to-end"
+                value={search.view ?? 'all'}
+                onChange={(value) => set({ view: value === 'all' ? undefined : value })}
+                options={[
+                  { value: 'all', label: `All ${count(counts.consumers)}` },
+                  { value: 'needs_look', label: `Needs a look ${count(counts.needs_look)}` },
+                  { value: 'held', label: `Paused ${count(counts.held)}` },
+                ]}
+              />
+              {action}
+            </div>
+            <p className="small ink3">
+              <SampleWords sample={sample} />
+              {counts.consumers < sample.consumers
+                ? ` The list has ${count(counts.consumers)} of ${count(sample.consumers)}.`
+                : ''}
+            </p>
+            {rows.length === 0 ? (
+              <NoMatch
+                title="No consumer matches"
+                filters={[
+                  ...(search.q ? [{ name: 'text', value: search.q, onRemove: () => set({ q: undefined }) }] : []),
+                  ...(search.view
+                    ? [{ name: 'view', value: VIEW_WORDS[search.view], onRemove: () => set({ view: undefined }) }]
+                    : []),
+                ]}
+                onClear={() => set({ q: undefined, view: undefined })}
+              >
+                {plural(counts.consumers, 'consumer')} without the filters.
+              </NoMatch>
+            ) : (
+              <DataTable
+                caption={stream === undefined ? 'Consumers of all streams' : `Consumers of ${stream}`}
+                className={stale ? 'sticky stale-values' : 'sticky'}
+                columns={columns}
+                rows={rows}
+                rowId={consumerId}
+                sort={sort}
+                onSort={(next) => set({ sort: sortText(next) })}
+                onOpen={open}
+                active={active}
+                selection={selection}
+              />
+            )}
+            <MoreRows pages={query}>
+              <span>
+                {count(total)} in all{sort ? '' : ', trouble first, then furthest behind'}
+              </span>
+              <KeysHint copies="name" selects />
+            </MoreRows>
+          </>
+        )}
+      </Listing>
+      <SelectionBar selection={selection} noun="consumer" actions={actions} />
+    </>
   );
 }

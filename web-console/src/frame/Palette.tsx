@@ -1,23 +1,22 @@
 import { useMantineColorScheme } from '@mantine/core';
 import { Spotlight, useSpotlight } from '@mantine/spotlight';
 import { IconArrowRight, IconBolt, IconHelp, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
-import { useQueryClient } from '@tanstack/react-query';
 import { type NavigateOptions, useNavigate } from '@tanstack/react-router';
 import { useEffect, useId, useMemo } from 'react';
-import { useStreams, useTree } from '../api/queries';
-import type { Consumer } from '../api/types';
+import { useTree } from '../api/queries';
 import { useHelpEntries } from '../help/use-help-entries';
-import { bytes } from '../lib/format';
 import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
 import { ACCOUNT_SECTIONS } from './account-pages';
 import { isBillingPage, ORG_PAGES } from './org-pages';
-import { type Destination, TASKS } from './palette-tasks';
+import { type Destination, OBJECT_TASKS, TASKS } from './palette-tasks';
 import { type Entry, GROUPS, search } from './palette-match';
 import { paletteStore } from './palette-store';
 import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
 import { useFocusBack, useInertPage } from '../ui/Dialog';
+import type { Named } from './palette-sources';
+import { namedId, useNamedObjects } from './use-named-objects';
 
 const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHorizontal, Help: IconHelp } as const;
 
@@ -35,9 +34,7 @@ function useEntries(): Entry[] {
   const org = here.org.id;
   const mayBill = useAllowedInOrganization('billing:read');
   const navigate = useNavigate();
-  const streams = useStreams(account);
   const tree = useTree();
-  const client = useQueryClient();
   const { setColorScheme } = useMantineColorScheme({ keepTransitions: true });
 
   return useMemo(() => {
@@ -45,35 +42,6 @@ function useEntries(): Entry[] {
       destinations
         .filter(({ to }) => mayBill || !isBillingPage(to))
         .map(({ text, keywords, ...place }): Entry => ({ id: `${group}/${text}`, group, text, keywords, run: () => void navigate({ ...place, params: { account, org } } as NavigateOptions) }));
-    const streamEntries = (streams.data?.data ?? []).map(
-      (stream): Entry => ({
-        id: `stream/${stream.name}`,
-        group: 'Go to',
-        text: stream.name,
-        mono: true,
-        kind: `stream, ${stream.subjects.join(' ')}`,
-        more: bytes(stream.state.bytes),
-        run: () => void navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: stream.name } }),
-      }),
-    );
-    // Consumers this browser has read already; none is fetched for the palette alone.
-    const consumerEntries = client
-      .getQueriesData<Consumer[]>({ queryKey: ['consumers', account] })
-      .flatMap(([, list]) => list ?? [])
-      .map(
-        (consumer): Entry => ({
-          id: `consumer/${consumer.stream_name}/${consumer.name}`,
-          group: 'Go to',
-          text: `${consumer.stream_name} / ${consumer.name}`,
-          mono: true,
-          kind: 'consumer',
-          run: () =>
-            void navigate({
-              to: '/accounts/$account/streams/$stream/consumers/$consumer',
-              params: { account, stream: consumer.stream_name, consumer: consumer.name },
-            }),
-        }),
-      );
     const accounts = (tree.data ?? [])
       .filter((entry) => entry.account.id !== account)
       .map(
@@ -88,25 +56,55 @@ function useEntries(): Entry[] {
       );
     return [
       ...entriesOf('Go to', PAGES),
-      ...streamEntries,
-      ...consumerEntries,
       ...entriesOf('Run', TASKS),
       { id: 'run/light', group: 'Run', text: 'Use light colours', keywords: 'theme appearance', run: () => setColorScheme('light') },
       { id: 'run/dark', group: 'Run', text: 'Use dark colours', keywords: 'theme appearance', run: () => setColorScheme('dark') },
       { id: 'run/out', group: 'Run', text: 'Sign out', keywords: 'logout', run: () => void signOut() },
       ...accounts,
     ];
-  }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
+  }, [account, org, mayBill, navigate, tree.data, setColorScheme]);
+}
+
+/** The entries that open an object, or a task on it. */
+function useObjectEntries(objects: readonly Named[]): Entry[] {
+  const { account, org } = useHere();
+  const navigate = useNavigate();
+  const open = (place: Pick<Destination, 'to' | 'search'>, params?: Named['params']) => () =>
+    void navigate({ to: place.to, search: place.search, params: { account: account.id, org: org.id, ...params } } as NavigateOptions);
+  const places = objects.map((one): Entry => ({
+    id: namedId(one),
+    group: 'Go to',
+    text: one.name,
+    mono: true,
+    kind: one.detail ? `${one.kind}, ${one.detail}` : one.kind,
+    onlyFor: `${one.name} ${one.detail ?? ''}`,
+    run: open(one, one.params),
+  }));
+  const tasks = OBJECT_TASKS.flatMap((task): Entry[] => {
+    const { text, kind, keywords } = task;
+    const shared = { group: 'Run', keywords: `a ${kind} ${keywords}`, onlyFor: keywords } as const;
+    const targets = objects.filter((one) => one.kind === kind);
+    if (targets.length === 0) return [{ ...shared, id: text, text, kind: `choose a ${kind}`, run: open({ to: `/accounts/$account/${kind}s` }) }];
+    return targets.map((one) => ({
+      ...shared,
+      id: text + namedId(one),
+      text: `${text}: ${one.name}`,
+      kind: kind === 'consumer' ? one.detail : undefined,
+      run: open(task, one.params),
+    }));
+  });
+  return [...places, ...tasks];
 }
 
 /** Spotlight moves the selection; the roles and `aria-activedescendant` tell it to screen readers. */
 function PaletteBody() {
   const here = useHere();
   const id = useId();
-  const entries = [...useEntries(), ...useHelpEntries()];
   const { query, selected } = useSpotlight(paletteStore);
+  const { objects, searching, incomplete } = useNamedObjects(query);
+  const entries = [...useEntries(), ...useObjectEntries(objects), ...useHelpEntries()];
   const hits = search(entries, query, query ? 12 : 14);
-  // Enter opens the first result, also before any typing and when streams arrive after it.
+  // Enter opens the first result, also before any typing and when objects arrive after it.
   const first = hits[0]?.entry.id;
   useEffect(() => paletteStore.updateState((state) => ({ ...state, selected: 0 })), [first]);
 
@@ -122,7 +120,7 @@ function PaletteBody() {
           aria-controls={`${id}-list`}
           aria-activedescendant={hits[selected] ? `${id}-${selected}` : undefined}
           aria-label="Go to or run"
-          placeholder="Find a page, task, stream or account"
+          placeholder="Find a page, task, object or account"
           autoComplete="off"
           spellCheck={false}
         />
@@ -147,7 +145,6 @@ function PaletteBody() {
                         {entry.kind ? <span className="ink3 small">{entry.kind}</span> : null}
                       </span>
                       <span className="tiny ink3 line">
-                        {entry.more}
                         {index === selected ? <kbd>Enter</kbd> : null}
                       </span>
                     </Spotlight.Action>
@@ -160,7 +157,12 @@ function PaletteBody() {
       </Spotlight.ActionsList>
       {hits.length === 0 ? (
         <p className="ink2" style={{ padding: '14px 16px' }} role="status">
-          Nothing in {here.account.name} matches {query}.
+          {searching ? 'Searching' : `Nothing in ${here.account.name} matches ${query}.`}
+        </p>
+      ) : null}
+      {query && !searching && incomplete.length ? (
+        <p className="small ink3" style={{ padding: '8px 16px' }}>
+          Not fully searched: {incomplete.join(', ')}.
         </p>
       ) : null}
       <div className="palette-hints">

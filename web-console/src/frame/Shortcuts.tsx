@@ -8,6 +8,8 @@ const KEYS: [string | readonly string[], string][] = [
   ['G A', 'Switch account'],
   [['J', 'K', '↓', '↑'], 'Move in a table'],
   ['Enter', 'Open the row'],
+  [['X', 'Shift X'], 'Select the row, or all shown'],
+  ['.', 'Go to the actions on the selection'],
   ['/', 'Filter the table'],
   ['C', 'Copy the name or payload'],
   ['Esc', 'Close, or let the row go'],

@@ -9,7 +9,8 @@ export interface Entry {
   kind?: string;
   /** Words that find it without being shown. */
   keywords?: string;
-  more?: string;
+  /** Offers the entry only when a typed word occurs in this text, so that objects do not crowd out pages and tasks. */
+  onlyFor?: string;
   run: () => void;
 }
 
@@ -21,7 +22,9 @@ export interface Match {
 
 /** Every word must occur in the text, its kind or its keywords; words found in the text are marked. */
 export function match(entry: Entry, query: string): Match | null {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = query.toLowerCase().split(/[\s/]+/).filter(Boolean);
+  const onlyFor = entry.onlyFor?.toLowerCase();
+  if (onlyFor && !words.some((word) => onlyFor.includes(word))) return null;
   const text = entry.text.toLowerCase();
   const hits: [number, number][] = [];
   for (const word of words) {
@@ -42,17 +45,18 @@ export function match(entry: Entry, query: string): Match | null {
   return { entry, pieces };
 }
 
-/** Names that start with what was typed come first; otherwise the given order stays. */
+/** Keeps the best matches: whole names, then their starts, then other parts. Groups stay together. */
 export function search(entries: readonly Entry[], query: string, most = 12): Match[] {
   const found = entries.map((entry) => match(entry, query)).filter((hit) => hit !== null);
   const first = query.trim().toLowerCase();
-  const rank = (hit: Match) => (first && hit.entry.text.toLowerCase().startsWith(first) ? 0 : 1);
+  const rank = ({ entry, pieces }: Match) => {
+    const text = entry.text.toLowerCase();
+    if (text.startsWith(first)) return text === first ? 0 : 1;
+    return !entry.onlyFor || pieces.some(({ hit }) => hit) ? 2 : 3;
+  };
+  const group = ({ entry }: Match) => GROUPS.indexOf(entry.group);
   return found
-    .map((hit, order) => ({ hit, order }))
-    .sort(
-      (a, b) =>
-        GROUPS.indexOf(a.hit.entry.group) - GROUPS.indexOf(b.hit.entry.group) || rank(a.hit) - rank(b.hit) || a.order - b.order,
-    )
-    .map(({ hit }) => hit)
-    .slice(0, most);
+    .sort((a, b) => rank(a) - rank(b) || group(a) - group(b))
+    .slice(0, most)
+    .sort((a, b) => group(a) - group(b));
 }

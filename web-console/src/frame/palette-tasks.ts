@@ -27,6 +27,17 @@ export const TASKS = [
   task('Create connector', `${ACCOUNT}/connectors/~new`, 'new add kafka rabbitmq webhook'),
   task('Create a stream with an archive', `${ACCOUNT}/streams/~new`, 'tiered cold storage s3'),
   task('Register schema', `${ACCOUNT}/schemas/~new`, 'create new add'),
+  task('Delete or purge streams', `${ACCOUNT}/streams`, 'remove empty clean'),
+  task('Pause, resume or delete consumers', `${ACCOUNT}/consumers`, 'remove stop'),
+  task('Pause, resume or delete connectors', `${ACCOUNT}/connectors`, 'remove stop'),
+  task('Delete KV buckets', `${ACCOUNT}/kv`, 'remove'),
+  task('Delete object buckets', `${ACCOUNT}/objects`, 'remove stores'),
+  task('Publish or watch messages', `${ACCOUNT}/messages`, 'send tail subscribe request'),
+  task('Redrive dead letters', `${ACCOUNT}/dead-letters`, 'retry failed messages'),
+  task('Add an edge site', `${ACCOUNT}/edge-sites`, 'create new leaf'),
+  task('Rotate or revoke a credential', `${ACCOUNT}/credentials`, 'user creds leaked'),
+  task('Create a budget', `${ORG}/billing/budgets`, 'new add spending'),
+  task('Take a snapshot', `${ACCOUNT}/streams/~snapshots`, 'create backup'),
   task('Restore a snapshot', `${ACCOUNT}/streams/~snapshots`, 'backup recover'),
   task('Restore a deleted stream', `${ACCOUNT}/settings`, 'undelete undo trash recover bucket'),
   task('Add or change a device', `${ACCOUNT}/mqtt`, "create new edit mqtt device's topics"),
@@ -47,4 +58,23 @@ export const TASKS = [
   task('Change plan', `${ORG}/billing/plan`, 'upgrade downgrade cancel subscription'),
   task('Change payment method', `${ORG}/billing/details`, 'credit card vat tax'),
   task('Set up a second factor', '/second-factor', '2fa mfa totp two-factor authenticator'),
+];
+
+/** A task that the palette offers for each object of a kind, once one of its keywords is typed. */
+export interface ObjectTask extends Destination {
+  kind: 'stream' | 'consumer';
+}
+
+const STREAM = `${ACCOUNT}/streams/$stream` as const;
+const CONSUMER = `${STREAM}/consumers/$consumer` as const;
+
+export const OBJECT_TASKS: ObjectTask[] = [
+  { kind: 'stream', ...task('Create consumer', `${STREAM}/consumers/~new`, 'create new add') },
+  { kind: 'stream', ...task('Edit stream', `${STREAM}/edit`, 'edit change retention') },
+  {
+    kind: 'consumer',
+    ...task('Replay messages', CONSUMER, 'replay rewind reset move position seek offset', { move: 'hour' }),
+  },
+  { kind: 'consumer', ...task('Skip the backlog', CONSUMER, 'skip backlog', { move: 'end' }) },
+  { kind: 'consumer', ...task('Edit consumer', `${CONSUMER}/edit`, 'edit change') },
 ];

@@ -21,6 +21,9 @@ import { Empty, Loading, NoMatch, Reconnecting } from '../ui/states';
 import { useTableKeys } from '../ui/use-table-keys';
 import { changed, SampleWords, sortIn, sortText, TextFilter } from './list-parts';
 import { streamColumns } from './stream-columns';
+import { SelectionBar } from '../ui/selection/SelectionBar';
+import { useSelection } from '../ui/use-selection';
+import { useStreamActions } from './bulk-actions';
 
 const VIEW_WORDS = { needs_look: 'needs a look', workqueue: 'work queues', idle: 'no consumer', buckets: 'bucket streams' };
 const NO_ROWS: StreamSummary[] = [];
@@ -72,7 +75,9 @@ export function StreamsPage() {
     (stream: StreamSummary) => void navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: stream.name } }),
     [navigate, account],
   );
-  const active = useTableKeys({ rows, id: streamId, onOpen: open, copy: streamId, filter });
+  const selection = useSelection({ scope: account, rows, id: streamId, disabled: query.isPlaceholderData });
+  const actions = useStreamActions(account);
+  const active = useTableKeys({ rows, id: streamId, onOpen: open, copy: streamId, filter, selection });
   const none = first?.counts.streams === 0 && first.sample.complete && search.view !== 'buckets';
   const narrowed = search.view !== 'buckets' && Boolean(text || search.view);
 
@@ -155,14 +160,16 @@ export function StreamsPage() {
               onSort={(next) => setSearch({ sort: sortText(next) })}
               onOpen={open}
               active={active}
+              selection={selection}
             />
           )}
           <MoreRows pages={query}>
             <span>{`${count(first.total)} ${narrowed ? `of ${count(first.counts.streams)}` : 'in all'}${sort ? '' : ', trouble first'}`}</span>
-            <KeysHint copies="name" />
+            <KeysHint copies="name" selects />
           </MoreRows>
         </>
       ) : null}
+      <SelectionBar selection={selection} noun="stream" actions={actions} />
     </>
   );
 }

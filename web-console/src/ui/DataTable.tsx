@@ -10,6 +10,7 @@ import {
   useTable,
 } from '@tanstack/react-table';
 import { useMemo, useState } from 'react';
+import type { Selection } from './use-selection';
 
 export interface Sort {
   /** A column's id. */
@@ -47,6 +48,8 @@ interface Props<Row> {
   picked?: string | null | undefined;
   /** The id that `useTableKeys` returns. */
   active?: string | null | undefined;
+  /** Adds a column of checkboxes. */
+  selection?: Selection<Row>;
   rowClassName?: (row: Row) => string | undefined;
   /** Such as `sticky` or `stale-values`. */
   className?: string | undefined;
@@ -69,11 +72,13 @@ function definition<Row extends object>(column: Column<Row>): ColumnDef<typeof f
 
 const onControl = (event: React.MouseEvent): boolean =>
   event.target instanceof Element &&
-  (event.target.closest('a, button, input, select, label') !== null || !event.currentTarget.contains(event.target));
+  (event.target.closest('a, button, input, select, label, .select-cell') !== null ||
+    !event.currentTarget.contains(event.target));
 
 /** The console's table. */
 export function DataTable<Row extends object>(props: Props<Row>): React.ReactElement {
   const { caption, columns, rows, rowId, sort, onSort, onOpen, picked, active, rowClassName, className } = props;
+  const { selection } = props;
   const [ownSort, setOwnSort] = useState(sort);
   const shown = onSort ? sort : ownSort;
   const sorting = useMemo<SortingState>(() => (shown ? [shown] : []), [shown]);
@@ -97,6 +102,22 @@ export function DataTable<Row extends object>(props: Props<Row>): React.ReactEle
       <caption className="vh">{caption}</caption>
       <thead>
         <tr>
+          {selection ? (
+            <th className="select-cell">
+              <label>
+                <span className="vh">Select all shown</span>
+                <input
+                  type="checkbox"
+                  ref={(box) => {
+                    if (box) box.indeterminate = selection.rows.length > 0 && !selection.all;
+                  }}
+                  checked={selection.all}
+                  disabled={selection.disabled}
+                  onChange={selection.toggleAll}
+                />
+              </label>
+            </th>
+          ) : null}
           {columns.map((column) => {
             const model = table.getColumn(column.id);
             const order = model?.getIsSorted();
@@ -126,9 +147,26 @@ export function DataTable<Row extends object>(props: Props<Row>): React.ReactEle
           <tr
             key={id}
             id={`row-${id}`}
-            className={classes(id === picked && 'picked', id === active && 'at-keys', rowClassName?.(original))}
+            className={classes(
+              (id === picked || selection?.has(original)) && 'picked',
+              id === active && 'at-keys',
+              rowClassName?.(original),
+            )}
             onClick={onOpen && ((event) => (onControl(event) ? undefined : onOpen(original)))}
           >
+            {selection ? (
+              <td className="select-cell">
+                <label>
+                  <input
+                    type="checkbox"
+                    aria-label={`Select ${selection.name(original)}`}
+                    checked={selection.has(original)}
+                    disabled={selection.disabled}
+                    onChange={({ nativeEvent }) => selection.toggle(original, (nativeEvent as MouseEvent).shiftKey)}
+                  />
+                </label>
+              </td>
+            ) : null}
             {columns.map((column) => (
               <td key={column.id} className={classes(column.className, column.cellClassName)}>
                 {column.cell(original)}

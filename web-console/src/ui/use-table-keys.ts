@@ -2,6 +2,7 @@ import { useEffect, useState } from 'react';
 import { usePrefs } from '../lib/prefs';
 import { copyText } from './Copy';
 import { noteDone } from './done-notes';
+import type { Selection } from './use-selection';
 
 interface Options<T> {
   rows: readonly T[];
@@ -12,17 +13,19 @@ interface Options<T> {
   filter?: React.RefObject<HTMLInputElement | null>;
   /** Follows the keys, for a viewer beside the list. */
   onMove?: (row: T) => void;
+  selection?: Selection<T>;
 }
 
 function typing(target: EventTarget | null): boolean {
   return (
     target instanceof HTMLElement &&
+    !target.closest('.select-cell') &&
     (target.isContentEditable || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName))
   );
 }
 
-/** J, K and arrows move, Enter opens, / filters, C copies, Esc lets go. Off inside inputs. */
-export function useTableKeys<T>({ rows, id, onOpen, copy, filter, onMove }: Options<T>): string | null {
+/** J, K and arrows move, Enter opens, / filters, C copies, X selects, Esc lets go. Off inside inputs. */
+export function useTableKeys<T>({ rows, id, onOpen, copy, filter, onMove, selection }: Options<T>): string | null {
   const { keys } = usePrefs();
   const [active, setActive] = useState<string | null>(null);
 
@@ -61,6 +64,13 @@ export function useTableKeys<T>({ rows, id, onOpen, copy, filter, onMove }: Opti
         case 'c':
           if (row && copy) void Promise.resolve(copy(row)).then(copyText, () => noteDone('Nothing was copied: it could not be read.'));
           return undefined;
+        case 'x':
+        case 'X':
+          if (event.shiftKey) selection?.toggleAll();
+          else if (row) selection?.toggle(row);
+          return undefined;
+        case '.':
+          return document.querySelector<HTMLElement>('[data-selection-bar] button')?.focus();
         case '/':
           if (filter?.current) {
             event.preventDefault();
@@ -75,7 +85,7 @@ export function useTableKeys<T>({ rows, id, onOpen, copy, filter, onMove }: Opti
     };
     document.addEventListener('keydown', onKey);
     return () => document.removeEventListener('keydown', onKey);
-  }, [keys, rows, id, active, onOpen, copy, filter, onMove]);
+  }, [keys, rows, id, active, onOpen, copy, filter, onMove, selection]);
 
   return active;
 }

@@ -33,6 +33,7 @@ export const bucketsRoutes = [
       affected: { bytes: 359, entries: 5 },
       restorable_until: iso(now + 7 * DAY),
     }),
+    'DELETE /{bucket}': ({ state, id }) => state.access.kv.delete(id),
     'GET /{bucket}/entries': (call) =>
       page([...kv(call).entries].map(([key, { revisions }]) => ({ key, revisions: String(revisions) }))),
     'GET /{bucket}/entries/{key}': entry,

@@ -1,5 +1,5 @@
 import type { Connector, ConnectorCreate } from '../../src/connectors/api';
-import { ACCOUNT, added, type Call, found, pageOf, Refusal, remove, routes } from '../call';
+import { ACCOUNT, added, type Call, DRY_RUN, found, pageOf, Refusal, remove, routes } from '../call';
 import { idOf, IDS, iso, newId, stamps } from '../ids';
 import type { TestingState } from '../seed';
 
@@ -82,6 +82,7 @@ export const connectorsRoutes = [
     },
     'GET /{connector}': read,
     'PATCH /{connector}': (call) => Object.assign(read(call), call.body),
+    'dry:DELETE /{connector}': () => DRY_RUN,
     'DELETE /{connector}': ({ state, id }) => remove(state.connectors, (one) => one.id === id),
     'POST /{connector}/actions/test': () => ({ ok: true, cause: null, message: 'The topic has 6 partitions.' }),
     'POST /{connector}/actions/resume': (call) => Object.assign(read(call), { paused: false }),

@@ -137,7 +137,9 @@ export const historyRoutes = [
       const streams = all.filter(({ kind }) => kind === 'stream');
       const buckets = all.filter(({ kind }) => kind !== 'stream');
       const views = { streams, buckets, needs_look: all.filter(troubled), workqueue: [], no_consumer: [] };
-      return { ...list(call, views, call.query['filter[view]']), totals, sample };
+      const view = call.query['filter[view]'];
+      if (view === 'all') return { ...list(call, { ...views, streams: all }, 'streams'), totals, sample };
+      return { ...list(call, views, view), totals, sample };
     },
     'GET /stream-summaries/{stream}': (call) => streamSummary(call.state, entryOf(call)),
     'GET /consumers': (call) => {

@@ -96,6 +96,7 @@ export const streamsRoutes = [
       return read(call);
     },
     'dry:POST /actions/purge': () => ({ would_purge: { messages: '20', bytes: null } }),
+    'POST /actions/purge': () => ({ purged: '20' }),
     'GET /subjects': (call) => {
       const subjects = new Set(entryOf(call).messages.map(({ subject }) => subject));
       return page([...subjects].map((subject) => ({ subject, messages: '8' })));

@@ -1,0 +1,38 @@
+import { api, dryBody } from '../api/client';
+import type { KvBucket, ObjectBucket } from '../api/types';
+import { bytes, plural } from '../lib/format';
+import type { BulkAction } from '../ui/selection/action';
+import { deletionPlan, PROTECTED } from '../streams/bulk-actions';
+import { type Kind, KINDS } from './kinds';
+
+export function deleteBuckets(account: string, kind: Kind, denied: string | null): BulkAction<KvBucket | ObjectBucket> {
+  const route = `/v1/accounts/{account}/${KINDS[kind].path}/{bucket}` as const;
+  return {
+    verb: 'Delete',
+    kind: 'destructive',
+    denied,
+    consequence:
+      'Reads and writes fail from then on. A bucket that has contents when it is deleted can be restored under Settings, and keeps its name and storage meanwhile.',
+    check: async (bucket) => {
+      if (bucket.deletion_protection) return PROTECTED;
+      const params = { path: { account, bucket: bucket.name }, header: { 'If-Match': bucket.etag } };
+      const { affected, restorable_until: until } = dryBody(
+        await api.DELETE(route, { params: { ...params, query: { dry_run: true } } }),
+      );
+      const values =
+        'values' in bucket
+          ? `${plural(Number(affected.entries ?? affected.messages ?? bucket.values), 'value')}, `
+          : '';
+      return {
+        ...(await deletionPlan(
+          account,
+          bucket.stream_name,
+          values + bytes(affected.bytes ?? bucket.bytes),
+          Boolean(until),
+        )),
+        managed: Boolean(bucket.managed_fields?.length),
+        run: () => api.DELETE(route, { params }).then(() => 'Deleted.'),
+      };
+    },
+  };
+}

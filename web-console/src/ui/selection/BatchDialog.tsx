@@ -1,0 +1,155 @@
+import { useEffect, useRef, useState } from 'react';
+import { count, plural } from '../../lib/format';
+import { Button } from '../Button';
+import { Dialog } from '../Dialog';
+import { PlainField } from '../FormFields';
+import { StateMark } from '../StateMark';
+import { usePauseEnd } from '../use-pause-end';
+import { type Consent, type Item, neededBy, staying, withConsent } from './batch';
+import { type Job, useBatch } from './use-batch';
+
+const STATES = {
+  checking: { word: 'Checking', mark: null },
+  ready: { word: 'Ready', mark: null },
+  running: { word: 'Running', mark: null },
+  done: { word: 'Done', mark: 'steady' },
+  skipped: { word: 'Skipped', mark: 'held' },
+  failed: { word: 'Failed', mark: 'fault' },
+  unknown: { word: 'Unconfirmed', mark: 'watch' },
+} as const;
+
+/** "18 done, 2 skipped". */
+function tally(items: readonly Item[]): string {
+  return Object.entries(STATES)
+    .flatMap(([state, { word }]) => {
+      const { length } = items.filter((item) => item.state === state);
+      return length ? `${count(length)} ${word.toLowerCase()}` : [];
+    })
+    .join(', ');
+}
+
+function Items({ items }: { items: readonly Item[] }) {
+  return (
+    <ul className="batch" aria-label="Selected items">
+      {items.map((item) => {
+        const { word, mark } = STATES[item.state];
+        const dependents = item.state === 'ready' ? staying(item, items) : [];
+        return (
+          <li key={item.id}>
+            <span className="mono break">{item.name}</span>
+            {mark ? <StateMark state={mark}>{word}</StateMark> : <span className="ink3">{word}</span>}
+            <p className="ink2 break">
+              {item.text} {dependents.length ? <b>{neededBy(dependents)}</b> : null}
+            </p>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+interface Props<Row> {
+  job: Job<Row>;
+  noun: string;
+  /** Gets the ids of the items that are done. */
+  onClose: (done: string[]) => void;
+}
+
+/** Shows the impact on each item, asks for confirmation, and then shows each result. */
+export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
+  const { verb, kind, consequence } = job.action;
+  const { items: checked, phase, run, stop } = useBatch(job);
+  const [consent, setConsent] = useState<Consent>({ managed: false, needed: false });
+  const [typed, setTyped] = useState('');
+  const pause = usePauseEnd();
+  const leave = useRef<HTMLButtonElement>(null);
+  const started = phase === 'running' || phase === 'ended';
+  // The control that started the run is gone, and had the focus.
+  useEffect(() => {
+    if (started) leave.current?.focus();
+  }, [started]);
+
+  const items = phase === 'checked' ? withConsent(checked, consent) : checked;
+  const ready = items.filter(({ state }) => state === 'ready').length;
+  const phrase = `${verb.toLowerCase()} ${ready}`;
+  const whyBlocked = () => {
+    if (phase !== 'checked') return 'The check is under way.';
+    if (ready === 0) return `Every ${noun} is skipped.`;
+    if (kind === 'timed' && !pause.until) return 'Say until when.';
+    return kind === 'destructive' && typed.trim().toLowerCase().replace(/\s+/g, ' ') !== phrase
+      ? `Type ${phrase} first.`
+      : null;
+  };
+  const start = () => {
+    if (!whyBlocked()) void run(consent, pause.until ?? '');
+  };
+  const close =
+    phase === 'running' ? stop : () => onClose(items.filter(({ state }) => state === 'done').map(({ id }) => id));
+  const option = (key: keyof Consent, label: string) => (
+    <label className="check">
+      <input
+        type="checkbox"
+        checked={consent[key]}
+        onChange={(event) => setConsent({ ...consent, [key]: event.target.checked })}
+      />
+      {label}
+    </label>
+  );
+
+  return (
+    <Dialog
+      opened
+      onClose={close}
+      easyToClose={phase !== 'running'}
+      closeLabel={phase === 'running' ? 'Stop' : 'Close'}
+      title={`${verb} ${noun}s`}
+      lead={consequence}
+      foot={
+        <>
+          {started ? null : (
+            <Button look={kind === 'destructive' ? 'danger' : 'primary'} blocked={whyBlocked()} onClick={start}>
+              {verb} {plural(ready, noun)}
+            </Button>
+          )}
+          <Button
+            ref={leave}
+            look={started ? 'plain' : 'ghost'}
+            onClick={(event) => (event.detail > 1 ? undefined : close())}
+            data-autofocus
+          >
+            {phase === 'running' ? 'Stop' : started ? 'Close' : 'Cancel'}
+          </Button>
+          <span className="small ink2 to-end" role="status">
+            {tally(items)}
+          </span>
+        </>
+      }
+    >
+      <Items items={items} />
+      {phase === 'checked' ? (
+        <>
+          {items.some(({ plan }) => plan?.managed)
+            ? option(
+                'managed',
+                'Include those with managed fields. Terraform or the console set them, and Terraform will recreate what it manages.',
+              )
+            : null}
+          {items.some((item) => staying(item, items).length)
+            ? option('needed', 'Include those that something else needs.')
+            : null}
+          {kind === 'timed' && ready > 0 ? pause.fields : null}
+          {kind === 'destructive' && ready > 0 ? (
+            <form
+              onSubmit={(event) => {
+                event.preventDefault();
+                start();
+              }}
+            >
+              <PlainField label={`Type “${phrase}” to go on`} mono value={typed} onChange={setTyped} />
+            </form>
+          ) : null}
+        </>
+      ) : null}
+    </Dialog>
+  );
+}
