@@ -1,5 +1,6 @@
 import { fireEvent, screen, waitFor } from '@testing-library/react';
 import { expect, it, onTestFinished } from 'vitest';
+import { page } from '../../testing/call';
 import { renderApp } from '../../testing/render-app';
 import { CONNECTOR } from '../../testing/responses/connectors';
 import { DEVICE } from '../../testing/responses/mqtt';
@@ -12,12 +13,14 @@ function start() {
   const state = emptyState();
   const emails = makeStream('EMAILS', ['emails.>']);
   emails.consumers.set('mailer', makeConsumer('EMAILS', 'mailer'));
-  state.streams.set('EMAILS', emails).set('KV_flags', makeStream('KV_flags', ['$KV.flags.>']));
+  state.streams
+    .set('EMAILS', emails)
+    .set('KV_flags', { ...makeStream('KV_flags', ['$KV.flags.>']), kind: 'kv_bucket' });
   state.connectors.push({ ...CONNECTOR, name: 'bookkeeping' });
   onTestFinished(() => paletteStore.updateState((palette) => ({ ...palette, opened: false })));
   const app = renderApp(`${A}/connect`, state);
   // The device is beyond the first page.
-  app.api.amend('GET', /devices$/, { data: [], page: { next: 'more', size: 500 } });
+  app.api.amend('GET', /devices$/, page([], 'more'));
   app.api.amend('GET', /devices$/, { data: [{ ...DEVICE, name: 'scale-1' }] }, ({ query }) => query['filter[text]']);
   return app;
 }
@@ -39,7 +42,7 @@ it.each([
   const { router } = start();
   await find(typed);
   const first = () => document.querySelector('[role="option"]') as HTMLElement;
-  await waitFor(() => expect(first().textContent).toContain(shown), { timeout: 8000 });
+  await waitFor(() => expect(first().textContent).toContain(shown));
   fireEvent.click(first());
   await waitFor(() => expect(router.state.location.href).toBe(A + address));
 });

@@ -20,7 +20,8 @@ export async function deletionPlan(account: string, stream: string, contents: st
     // Connectors and devices outlast the stream that they belong to.
     if (edge.kind === 'connector' || edge.kind === 'device') return [{ name: node.name }];
     const copies = edge.kind === 'mirror' || edge.kind === 'source';
-    if (side !== (copies ? 'out' : 'in') || node.stream === stream) return [];
+    const depends = edge.kind === 'republish' || side === (copies ? 'out' : 'in');
+    if (!depends || node.stream === stream) return [];
     return [
       { key: node.stream ?? undefined, name: node.kind === 'consumer' ? `${node.stream}/${node.name}` : node.name },
     ];

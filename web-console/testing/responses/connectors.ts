@@ -85,6 +85,7 @@ export const connectorsRoutes = [
     'dry:DELETE /{connector}': () => DRY_RUN,
     'DELETE /{connector}': ({ state, id }) => remove(state.connectors, (one) => one.id === id),
     'POST /{connector}/actions/test': () => ({ ok: true, cause: null, message: 'The topic has 6 partitions.' }),
+    'POST /{connector}/actions/pause': (call) => Object.assign(read(call), { paused: true }),
     'POST /{connector}/actions/resume': (call) => Object.assign(read(call), { paused: false }),
     'POST /{connector}/actions/skip': (call) => Object.assign(read(call), { status: CONNECTOR.status }),
     'POST /{connector}/actions/reset': (call) => Object.assign(read(call), { status: CONNECTOR.status }),
