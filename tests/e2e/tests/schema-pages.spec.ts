@@ -42,7 +42,7 @@ test('a schema is registered, changed, tried on a stream and enforced', async ({
   await expect(page.getByRole('dialog')).toContainText(/1 of 2 messages failed.*Sequence 2.*weight/);
   expect(await seriousFindings(page)).toEqual([]);
   await press('Save binding');
-  await expect(page.getByText('0 checked')).toBeVisible();
+  await expect(page.getByText('Nothing checked yet')).toBeVisible();
   expect(await owner.must('req', 'pallets.in', '{"depot":7}')).toContain('schema violation');
   await expect(page.getByRole('row', { name: /Rejected/ })).toContainText(/depot:.*pallets\.in/);
   expect(await seriousFindings(page)).toEqual([]);

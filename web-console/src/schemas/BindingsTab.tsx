@@ -149,7 +149,7 @@ function RecentViolations({ current: { stream, checks } }: { current: Bindings }
     .flatMap(([what, amount = '0']) => (amount === '0' ? [] : `${count(amount)} ${what}`))
     .join(', ');
   return (
-    <Section title="Recent violations" aside={tally && `${tally} by the current leader`}>
+    <Section title="Recent violations" aside={checks && `${tally || 'Nothing checked yet'} by the current leader`}>
       {checks?.violations.length ? (
         <ViolationTable stream={stream} violations={checks.violations} />
       ) : (
