@@ -15,6 +15,7 @@ import { impactRows } from '../lib/impact-words';
 import { usePrefs } from '../lib/prefs';
 import { GuardedLink } from '../frame/GuardedLink';
 import { useHere } from '../frame/here';
+import { Dependents } from '../streams/Relations';
 import { DangerDialog } from '../ui/DangerDialog';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { MoreActions } from '../ui/MoreActions';
@@ -113,7 +114,9 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
           await navigate({ to: spec.list, params: { account } });
           await refresh(spec.root, 'streams', 'account', 'deleted-streams');
         }}
-      />
+      >
+        {deleting ? <Dependents account={account} stream={bucket.stream_name} title="These depend on it" /> : null}
+      </DangerDialog>
     </>
   );
 }

@@ -177,7 +177,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         title={
           <>
             <span className="mono break">{consumer.name}</span>
-            {stale ? <StateMark state="stale">Old values</StateMark> : !health || health.state === 'steady' ? null : <StateMark state={health.state}>{health.message}</StateMark>}
+            {stale ? <StateMark state="stale">Old values</StateMark> : health?.reason !== 'redelivering' ? null : <StateMark state={health.state}>{health.message}</StateMark>}
           </>
         }
         facts={

@@ -1,12 +1,14 @@
+import { useMatch } from '@tanstack/react-router';
 import { useAccount } from '../api/queries';
 import { leftWords, levelOf, roomOf, takenWords } from '../lib/capacity';
 import { plural } from '../lib/format';
 import { LevelTube } from '../ui/LevelTube';
 
-/** The account's storage and connections, at the foot of the navigation. */
+/** The account's storage and connections, at the foot of the navigation. The overview has both itself. */
 export function NavFoot({ account }: { account: string }) {
   const { data } = useAccount(account);
-  if (!data) return null;
+  const onOverview = useMatch({ from: '/accounts/$account/', shouldThrow: false });
+  if (!data || onOverview) return null;
   const room = roomOf(data, 'storage');
   const connections = data.usage?.connections ?? null;
   return (

@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect, useState } from 'react';
 import type { Health } from '../api/health';
 import { useHere } from './here';
@@ -5,7 +6,7 @@ import { Button } from '../ui/Button';
 import { StateMark } from '../ui/StateMark';
 import '../advisor/advisor.css';
 import { type Finding, type FindingScope, useCheck, useFindings } from '../advisor/api';
-import { remedyLink, SEVERITIES, TargetLink } from '../advisor/parts';
+import { remedyLink, SEVERITIES } from '../advisor/parts';
 
 const FindingList = lazy(async () => ({ default: (await import('../advisor/FindingList')).FindingList }));
 
@@ -43,7 +44,7 @@ export function ObjectFindings({ of, only = () => true, health }: Props) {
           ) : null}
           {worst && !live ? <Headline account={account} finding={worst} of={of} /> : null}
           {worst ? (
-            <Button size="compact" look="ghost" aria-expanded={open} onClick={() => setOpen(!open)}>
+            <Button size="compact" aria-expanded={open} onClick={() => setOpen(!open)}>
               {worst.fixes.length && !live ? 'Fix' : 'Details'}
               {others.length ? ` (${others.length + 1}${query.hasNextPage ? '+' : ''})` : ''}
             </Button>
@@ -68,15 +69,22 @@ function Headline({ account, finding, of }: { account: string; finding: Finding;
   return (
     <>
       <p title={summary}>
-        <b>{title}</b>
-        {named ? (
-          <>
-            : <TargetLink account={account} target={target} />
-          </>
-        ) : null}
-        . <span className="ink2 from-desk">{summary}</span>
+        {named ? <span className="mono">{target.name}: </span> : null}
+        <b>{title}</b>. <span className="ink2 from-desk">{summary}</span>
       </p>
-      {of.type ? null : <span className="nowrap from-desk">{remedyLink(account, finding)}</span>}
+      {of.type ? null : (
+        <span className="nowrap from-desk">
+          {remedyLink(account, finding) ??
+            (named ? (
+              <Link
+                to="/accounts/$account/streams/$stream/consumers/$consumer"
+                params={{ account, stream: target.stream ?? '', consumer: target.name }}
+              >
+                Open consumer
+              </Link>
+            ) : null)}
+        </span>
+      )}
     </>
   );
 }

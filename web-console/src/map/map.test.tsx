@@ -58,3 +58,12 @@ it('focuses on a stream and leads to its connector', async () => {
   await user.click(map.getByText('orders-from-kafka'));
   await screen.findByText('The saved position is no longer valid');
 });
+
+it('names a republishing stream before its target is deleted', async () => {
+  const { api, user } = renderApp(`/accounts/${IDS.account}/streams/ORDERS?tab=config`, freightState());
+  const [from, to] = [nodeOf('stream', 'INTAKE'), nodeOf('stream', 'ORDERS')];
+  api.amend('GET', /relations$/, graphOf([from, to], [edgeOf(from, 'republish', to)]));
+  await user.click(await screen.findByLabelText(/^More actions/));
+  await user.click(await screen.findByText('Delete stream'));
+  expect((await screen.findByLabelText('These depend on it')).textContent).toMatch(/INTAKE.*Republishes into/);
+});

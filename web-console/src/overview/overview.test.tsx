@@ -29,7 +29,7 @@ it('names a stuck consumer and the storage once', async () => {
   await screen.findByText('Nothing else is urgent.');
   await screen.findByText('File storage, all replicas');
   expect(screen.getAllByText('ORDERS / billing-worker')).toHaveLength(1);
-  expect(screen.queryByText('File storage')).toBeNull();
+  expect(screen.queryByText(/^(File storage|Storage)$/)).toBeNull();
 });
 
 it('leads to a page that has the finding and its fix', async () => {
