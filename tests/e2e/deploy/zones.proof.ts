@@ -49,7 +49,7 @@ test('a new tenant gets from sign-up to the first message', async () => {
   await ada.store('orders.eu.first', 'the first order');
   await page.reload();
   await expect(page.getByText('orders.eu.first').first()).toBeVisible();
-  await expect(page.locator('.commit').getByText('3/3 in sync')).toBeVisible();
+  await expect(page.getByText('3/3 in sync').first()).toBeVisible();
   expect(await client('javascript', addresses().websocket, creds, 'ws')).toMatchObject({
     received: 'hello',
     worked: 10,

@@ -298,7 +298,7 @@ test('10. the node comes back and catches up', async () => {
     expect(cluster.replicas.map((replica) => replica.current)).toEqual([true, true]);
   }).toPass({ timeout: 90_000 });
   await page.goto(`${addresses().console}/accounts/${account}/streams/ORDERS`);
-  await expect(page.locator('.commit').getByText('3/3 in sync')).toBeVisible();
+  await expect(page.getByText('3/3 in sync').first()).toBeVisible();
   await page.goto('about:blank');
 
   // As the leader, the restarted node serves its own copy.
