@@ -34,8 +34,17 @@ test('a stream is created from input as people type it', async ({ page, state, u
 });
 
 test('the form offers what can work, and shows the refusal of the dry run', async ({ page, api, url }) => {
-  const detail = 'max_bytes is more than the account may store.';
-  api.refuse('POST', /streams$/, 422, 'broker_rejected', detail, ({ body }) => body.max_bytes === 15e12);
+  const detail = 'The account may not store that much.';
+  const more = { invalid_parameters: [{ field: 'max_bytes', rule: 'broker', reason: detail, source: 'body' }] };
+  api.faults.push({
+    method: 'POST',
+    path: /streams$/,
+    status: 422,
+    code: 'broker_rejected',
+    detail,
+    more,
+    when: ({ body }) => body.max_bytes === 15e12,
+  });
   await page.goto(`${url}${A}/streams/~new`);
   await expect(page.getByRole('radiogroup', { name: 'Replicas' }).getByRole('radio')).toHaveText([
     '1',
@@ -45,7 +54,9 @@ test('the form offers what can work, and shows the refusal of the dry run', asyn
   await page.getByLabel('Subjects').fill('big.>,');
   await page.getByLabel('Maximum size', { exact: true }).fill('15 TB');
   await expect(page.getByText('dry run: refused')).toBeVisible();
-  await expect(page.getByText('“Maximum size” is more than the account may store.')).toBeVisible();
+  await expect(page.getByText(detail)).toBeVisible();
+  await page.getByRole('button', { name: 'Create stream' }).click();
+  await expect(page.getByLabel('Maximum size', { exact: true })).toHaveAccessibleDescription(new RegExp(detail));
 });
 
 test('a pause asks which of two days is meant', async ({ page, state, url }) => {

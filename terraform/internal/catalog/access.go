@@ -97,7 +97,7 @@ var RoleAssignment = &engine.Kind{
 		id("`ra_…`"),
 		organization(),
 		{Name: "principal", Field: "principal_id", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.ID("usrp", "sa"), Doc: "Id of a member (`usrp_…`) or a service account (`sa_…`); or email"},
-		{Name: "email", Type: kind.String, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Doc: "E-mail of a member, instead of principal; null for a service account"},
+		{Name: "email", Type: kind.String, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Normalize: foldedAddress, Doc: "E-mail of a member, instead of principal; null for a service account"},
 		{Name: "role", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, OneOf: []string{"owner", "admin", "developer", "viewer", "billing"}, Doc: "The role"},
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.ID("proj"), Doc: "Id of the project; without it the role holds in the whole organisation"},
 		createdAt(),
@@ -144,7 +144,7 @@ func lookupAssignment(ctx context.Context, env *engine.Env, list, part string) (
 func readableAssignment(values kind.Values) string {
 	who := textOf(values, "principal")
 	if who == "" {
-		who = textOf(values, "email")
+		who = foldedAddress(textOf(values, "email"))
 	}
 	if who == "" {
 		return ""

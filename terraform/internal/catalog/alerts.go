@@ -36,10 +36,10 @@ var NotificationChannel = &engine.Kind{
 	Attrs: append([]kind.Attr{
 		id("`chan_…`"),
 		organization(),
-		slug("Name, unique in the organisation"),
+		displayNameIn("organisation"),
 		{Name: "type", Type: kind.String, Mode: kind.Required, Change: kind.Refused, OneOf: []string{"email", "webhook", "slack", "pagerduty"},
 			Remedy: "Add another channel, move the rules to it, then remove this one.", Doc: "How notices are sent"},
-		{Name: "email", Type: kind.String, Mode: kind.Optional, Normalize: strings.TrimSpace, Doc: "The address, for the type `email`"},
+		{Name: "email", Type: kind.String, Mode: kind.Optional, Normalize: bareAddress, Doc: "The address, for the type `email`"},
 		{Name: "url", Type: kind.String, Mode: kind.Optional, Normalize: strings.TrimSpace,
 			Doc: "The receiver, for the type `webhook`: `https`, on a public address. For `pagerduty`, the integration's URL"},
 		{Name: "slack_url_wo", Field: "slack_url", Type: kind.String, Mode: kind.Optional, WriteOnly: true, Sensitive: true,
@@ -74,7 +74,7 @@ var AlertRule = &engine.Kind{
 	Attrs: append([]kind.Attr{
 		id("`rule_…`"),
 		account(kind.Replaced, "rule"),
-		slug("Name, unique in the account"),
+		displayName(),
 		{Name: "findings", Type: kind.Set, Mode: kind.Follow, Check: findingKinds, Doc: "For a rule without `metric`. Left out: every warning and critical finding"},
 		{Name: "metric", Type: kind.String, Mode: kind.Optional, Doc: "The figure to compare with a threshold", OneOf: []string{
 			"storage_bytes", "memory_bytes", "connections", "stream_bytes", "stream_messages",

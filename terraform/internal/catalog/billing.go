@@ -113,7 +113,7 @@ func code(name, doc string) kind.Attr {
 }
 
 func addresses(name, doc string) kind.Attr {
-	return kind.Attr{Name: name, Type: kind.Set, Mode: kind.Follow, Doc: doc, Normalize: folded}
+	return kind.Attr{Name: name, Type: kind.Set, Mode: kind.Follow, Doc: doc, Normalize: foldedAddress}
 }
 
 // withMoney gives a copy of an object in which these fields are texts such as "29.00 USD" instead of minor units.

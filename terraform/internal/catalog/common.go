@@ -95,8 +95,10 @@ func slug(doc string) kind.Attr {
 	return kind.Attr{Name: "name", Type: kind.String, Mode: kind.Required, Doc: doc, Check: check.Slug}
 }
 
-func displayName() kind.Attr {
-	return kind.Attr{Name: "name", Type: kind.String, Mode: kind.Required, Doc: "Name, unique in the account", Check: check.DisplayName, Normalize: strings.TrimSpace}
+func displayName() kind.Attr { return displayNameIn("account") }
+
+func displayNameIn(parent string) kind.Attr {
+	return kind.Attr{Name: "name", Type: kind.String, Mode: kind.Required, Doc: "Name, unique in the " + parent, Check: check.DisplayName, Normalize: strings.TrimSpace}
 }
 
 func metadata() kind.Attr {

@@ -42,7 +42,7 @@ var (
 	UserName = Pattern{regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?$`), "Letters, digits and `._@-`, at most 63"}
 	// BucketName is the name of a KV or object bucket.
 	BucketName = Pattern{regexp.MustCompile(`^[A-Za-z0-9_-]{1,251}$`), "Letters, digits, `_` and `-`, at most 251"}
-	// DisplayName is the name of a connector or an edge site. The server trims it.
+	// DisplayName is the name of an alert rule, channel, connector or edge site. The server trims it.
 	DisplayName = Pattern{regexp.MustCompile(`^\s*[^\s\p{Cc}]\P{Cc}{0,99}\s*$`), "Any text on one line, at most 100 characters"}
 	// BudgetName is the name of a budget. The server turns each run of white space into one space.
 	BudgetName = Pattern{regexp.MustCompile(`^\s*\S(\S|\s+){0,199}\s*$`), "Any text, at most 200 characters"}

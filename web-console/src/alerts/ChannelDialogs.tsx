@@ -1,6 +1,5 @@
 import { useState } from 'react';
 import { useHere } from '../frame/here';
-import { slugProblem } from '../lib/roles';
 import { bareAddress } from '../lib/typed/address';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
@@ -82,19 +81,11 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
       title={act}
       lead={`Rules of every account in ${org.name} can send to it.`}
       act={act}
-      blocked={slugProblem(name) ?? (empty ? `${empty.label} is missing.` : null)}
+      blocked={!name.trim() ? 'A name is needed.' : empty ? `${empty.label} is missing.` : null}
       call={save.call}
       onSubmit={() => save.mutate({ name, type, enabled, ...changes }, { onSuccess: done })}
     >
-      <PlainField
-        label="Name"
-        mono
-        placeholder="on-call"
-        autoFocus
-        value={name}
-        onChange={setName}
-        error={(name ? slugProblem(name) : null) ?? reasons.name}
-      />
+      <PlainField label="Name" placeholder="On call" autoFocus value={name} onChange={setName} error={reasons.name} />
       {channel ? null : (
         <Choice
           label="Type"

@@ -57,7 +57,7 @@ export function RuleDialog({ account, rule, channels, onClose }: Props) {
       call={save.call}
       onSubmit={() => save.mutate(body, { onSuccess: done })}
     >
-      <PlainField label="Name" mono placeholder="orders-lag" autoFocus {...field('name')} />
+      <PlainField label="Name" placeholder="Storage full" autoFocus {...field('name')} />
       <SelectField
         label="Watch"
         value={form.metric}

@@ -44,7 +44,7 @@ export function RulesTab({ account, channels, blocked, onEdit }: Props) {
       sortValue: (rule) => rule.name,
       cell: (rule) => (
         <>
-          <div className="mono break">{rule.name}</div>
+          <div className="break">{rule.name}</div>
           <div className="small ink2 wrap-words">{conditionWords(rule)}</div>
           {rule.warnings.map((warning) => (
             <div key={warning} className="small wrap-words break">

@@ -1,7 +1,6 @@
 import type { FindingKind } from '../advisor/api';
 import { durationWords, parseDuration, toDuration } from '../lib/duration';
 import { bytes, count, plural } from '../lib/format';
-import { slugProblem } from '../lib/roles';
 import { readCount, readPercent } from '../lib/typed/count';
 import { readDuration } from '../lib/typed/duration';
 import { andThen, problemOf, type Reading, required, value, valueOf, wrong } from '../lib/typed/reading';
@@ -127,7 +126,7 @@ export function readRule(form: RuleForm) {
   const threshold = facts && required(readThreshold(form, facts.unit), 'Give a threshold.');
   const duration = readDuration(form.duration, 'minutes');
   const problems = {
-    name: slugProblem(form.name) ?? undefined,
+    name: form.name.trim() ? undefined : 'A name is needed.',
     threshold: threshold ? problemOf(threshold) : undefined,
     duration: problemOf(duration),
   };

@@ -1,4 +1,3 @@
-import { refusalWords } from './refusal-words';
 import type { Problem } from './types';
 
 /** An answer of the API that is not a success, or no answer at all. */
@@ -28,7 +27,17 @@ export class ApiError extends Error {
   /** Reason by field path, for forms. */
   get fieldReasons(): Record<string, string> {
     const reasons: Record<string, string> = {};
-    for (const entry of this.problem?.invalid_parameters ?? []) reasons[entry.field] = refusalWords(entry.reason);
+    for (const entry of this.problem?.invalid_parameters ?? []) reasons[entry.field] = entry.reason;
+    return reasons;
+  }
+
+  /** Reason by control, given the control of each top-level field. */
+  reasonsAt<Control extends string>(controls: Record<string, Control>): Partial<Record<Control, string>> {
+    const reasons: Partial<Record<Control, string>> = {};
+    for (const [path, reason] of Object.entries(this.fieldReasons)) {
+      const control = controls[path.split(/[.[]/)[0] ?? ''];
+      if (control) reasons[control] = reason;
+    }
     return reasons;
   }
 
@@ -48,7 +57,7 @@ export function fromProblem(status: number, problem: Partial<Problem> | null, re
   return new ApiError(
     status,
     problem?.code ?? `http_${status}`,
-    refusalWords(problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`),
+    problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`,
     problem?.request_id ?? requestId,
     new Date(),
     problem?.retryable ?? status >= 500,

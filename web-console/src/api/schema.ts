@@ -5545,7 +5545,7 @@ export interface components {
             /** @example rule_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
             account_id: string;
-            name: components["schemas"]["Slug"];
+            name: components["schemas"]["DisplayName"];
             enabled: boolean;
             /** @description For a rule without a metric. Empty means every warning and critical finding. */
             findings: components["schemas"]["FindingKind"][];
@@ -5579,7 +5579,7 @@ export interface components {
             etag: components["schemas"]["ETag"];
         };
         AlertRuleCreate: {
-            name: components["schemas"]["Slug"];
+            name: components["schemas"]["DisplayName"];
             enabled?: boolean;
             /** @description For a rule without a metric. Empty means every warning and critical finding. */
             findings?: components["schemas"]["FindingKind"][];
@@ -6240,6 +6240,8 @@ export interface components {
             reason: string;
             /** @description For an MQTT client, the subject in `reason` as a topic or filter. */
             topic: string | null;
+            /** @description Null unless `reason` names a whole subject. */
+            operation: components["schemas"]["RefusedOperation"] | null;
             /** @enum {string} */
             kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
@@ -7292,6 +7294,11 @@ export interface components {
         DismissRequest: {
             reason?: string;
         };
+        /**
+         * @description Any text on one line, unique in its parent. Spaces at its ends are dropped.
+         * @example Storage full
+         */
+        DisplayName: string;
         DrainRequest: {
             node: string;
             /** @description For the staff audit log. */
@@ -9105,7 +9112,7 @@ export interface components {
             id: string;
             /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             organization_id: string;
-            name: components["schemas"]["Slug"];
+            name: components["schemas"]["DisplayName"];
             /** @enum {string} */
             type: "email" | "webhook" | "slack" | "pagerduty";
             email: string | null;
@@ -9128,7 +9135,7 @@ export interface components {
             etag: components["schemas"]["ETag"];
         };
         NotificationChannelCreate: {
-            name: components["schemas"]["Slug"];
+            name: components["schemas"]["DisplayName"];
             /** @enum {string} */
             type: "email" | "webhook" | "slack" | "pagerduty";
             /** @description For the type email. */
@@ -9146,7 +9153,7 @@ export interface components {
             page: components["schemas"]["Page"];
         };
         NotificationChannelPatch: {
-            name?: components["schemas"]["Slug"];
+            name?: components["schemas"]["DisplayName"];
             /** @description For the type email. */
             email?: string;
             /** @description For the type webhook: https, on a public address. For pagerduty: the integration's URL, such as https://events.pagerduty.com/v2/enqueue. */
@@ -10012,6 +10019,14 @@ export interface components {
             amount: number;
             /** @description For the staff audit log. The tenant does not see it. */
             note: string;
+        };
+        RefusedOperation: {
+            /** @enum {string} */
+            action: "publish" | "subscribe" | "deliver";
+            subject: string;
+            queue: string | null;
+            /** @description Why, if the broker says more than that it refused. */
+            cause: string | null;
         };
         Region: {
             name: string;

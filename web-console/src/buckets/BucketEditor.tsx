@@ -30,16 +30,6 @@ import { DryRunImpact } from '../streams/DryRunImpact';
 
 const FIELD_OF: Record<string, keyof BucketForm> = { name: 'name', history: 'history', ttl: 'ttl', max_value_size: 'maxValue', max_bytes: 'maxBytes', limit_marker_ttl: 'markerTtl', metadata: 'metadata', mirror: 'mirror', sources: 'sources' };
 
-function reasonsOf(error: ApiError): Partial<Record<keyof BucketForm, string>> {
-  const reasons: Partial<Record<keyof BucketForm, string>> = {};
-  for (const [path, reason] of Object.entries(error.fieldReasons)) {
-    const field = FIELD_OF[path.split(/[.[]/)[0] ?? ''];
-    if (field) reasons[field] = reason;
-  }
-  if (error.code === 'already_exists') reasons.name = error.message;
-  return reasons;
-}
-
 type Bucket = KvBucket | ObjectBucket;
 
 interface Props {
@@ -111,7 +101,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
       if (failed.status === 412 && start) {
         setTheirs(await read(account, kind, start.name));
       } else {
-        form.setErrors(reasonsOf(failed));
+        form.setErrors(failed.reasonsAt(FIELD_OF));
         if (rethrow) throw failed;
         setFailure(failed);
       }

@@ -11,7 +11,7 @@ import { clientName, EVENT_TYPES, LOGINS, reasonText, refusedSubject } from './w
 
 function Reason({ account, event }: { account: string; event: ConnectionEvent }) {
   const { state, word } = EVENT_TYPES[event.type];
-  const question = event.type === 'permission' ? refusedSubject(event.reason) : null;
+  const question = refusedSubject(event);
   const user = event.credential.user_id;
   return (
     <span className="two-lines">

@@ -36,23 +36,20 @@ export function roundTrip(rtt: string | null | undefined): string {
   return `${ms < 10 ? Math.max(0.1, ms).toFixed(1) : Math.round(ms)} ms`;
 }
 
-/** The subject of a permissions violation as a question for the permission check; null for other reasons. */
-export function refusedSubject(reason: string): { action: string; subject: string; queue?: string } | null {
-  const found = /for (Publish|Subscription) to "((?:[^"\\]|\\.)*)"(?: using queue "((?:[^"\\]|\\.)*)")?/.exec(reason);
-  if (!found) return null;
-  const [, verb, subject = '', queue] = found;
-  const plain = (text: string) => text.replace(/\\(["\\])/g, '$1');
-  return {
-    action: verb === 'Publish' ? 'publish' : 'subscribe',
-    subject: plain(subject),
-    ...(queue ? { queue: plain(queue) } : {}),
-  };
+/** A permissions violation as a question for the permission check; null for other events. */
+export function refusedSubject({ type, operation }: ConnectionEvent) {
+  if (type !== 'permission' || !operation || operation.action === 'deliver') return null;
+  const { action, subject, queue } = operation;
+  return { action, subject, ...(queue ? { queue } : {}) };
 }
 
+const ACTIONS = { publish: 'Publish', subscribe: 'Subscription', deliver: 'Delivery' };
+
 /** The broker's reason. Where a topic is shown beside it, the subject is left out. */
-export function reasonText({ reason, topic }: ConnectionEvent): string {
-  const found = topic ? / for (Publish|Subscription|Delivery) to "(?:[^"\\]|\\.)*"(.*)$/.exec(reason) : null;
-  return found ? `${found[1]} refused${found[2]}.` : reason;
+export function reasonText({ reason, topic, operation }: ConnectionEvent): string {
+  if (!topic || !operation) return reason;
+  const { action, queue, cause } = operation;
+  return `${ACTIONS[action]} refused${queue ? ` in the group ${queue}` : ''}${cause ? `: ${cause}` : ''}.`;
 }
 
 function origin({ rule, signing_key_group_name: group }: AccessCheck): string {

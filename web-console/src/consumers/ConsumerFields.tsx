@@ -44,13 +44,7 @@ const FIELD_OF: Record<string, keyof ConsumerForm> = {
 
 /** Server reasons by the field of the form that can mend them. */
 export function consumerReasons(error: ApiError): Partial<Record<keyof ConsumerForm, string>> {
-  const reasons: Partial<Record<keyof ConsumerForm, string>> = {};
-  for (const [path, reason] of Object.entries(error.fieldReasons)) {
-    const field = FIELD_OF[path.split(/[.[]/)[0] ?? ''];
-    if (field) reasons[field] = reason;
-  }
-  if (error.code === 'already_exists') reasons.name = error.message;
-  return reasons;
+  return error.reasonsAt(FIELD_OF);
 }
 
 interface Props {

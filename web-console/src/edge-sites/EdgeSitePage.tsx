@@ -113,9 +113,9 @@ function Troubles({ site, status }: Shown) {
           }
         >
           <span className="break">{refusal.reason}.</span>{' '}
-          {refusal.reason.startsWith('maximum account') ? (
+          {refusal.type === 'limit' ? (
             <Link to="/accounts/$account/settings" params={{ account: site.account_id }} search={{ edit: 'limits' }}>
-              Raise the account’s limit of leaf nodes
+              Check the account’s limits, such as leaf nodes
             </Link>
           ) : null}
         </Note>

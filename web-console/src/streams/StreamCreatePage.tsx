@@ -44,19 +44,13 @@ const FIELD_OF: Record<string, keyof StreamForm> = {
   first_seq: 'firstSeq',
   allow_msg_counter: 'allowCounter',
   allow_msg_schedules: 'allowSchedules',
+  persist_mode: 'persist',
   placement: 'placementCluster',
 };
 
 /** Server reasons by the field of the form that can mend them. */
 export function formReasons(error: ApiError): Partial<Record<keyof StreamForm, string>> {
-  const reasons: Partial<Record<keyof StreamForm, string>> = {};
-  for (const [path, reason] of Object.entries(error.fieldReasons)) {
-    const field = FIELD_OF[path.split(/[.[]/)[0] ?? ''];
-    if (field) reasons[field] = reason;
-  }
-  if (error.code === 'subject_overlap') reasons.subjects = error.message;
-  if (error.code === 'already_exists') reasons.name = error.message;
-  return reasons;
+  return error.reasonsAt(FIELD_OF);
 }
 
 /** Starts from an existing stream where the address names one. */

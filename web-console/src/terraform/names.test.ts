@@ -24,7 +24,7 @@ const bucketProblem = (name: string) =>
 // The provider's rules are compared with the same document. Forms leave names of free text to the API.
 it.each([
   ['Project Account SigningKeyGroup', slugProblem],
-  ['Export Import ServiceAccount ApiToken NotificationChannel AlertRule', accessNameProblem],
+  ['Export Import ServiceAccount ApiToken', accessNameProblem],
   ['User Credential MqttDevice', userNameProblem],
   ['Stream Consumer', nameProblem],
   ['KvBucket ObjectBucket', bucketProblem],

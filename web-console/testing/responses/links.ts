@@ -50,6 +50,7 @@ function refusal(state: TestingState): ConnectionEvent {
     id: 'k3x7q2m4abcd-1',
     type: 'permission',
     topic: null,
+    operation: { action: 'publish', subject: 'billing.refund', queue: null, cause: null },
     reason,
     kind,
     login,

@@ -1,11 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { bareAddress } from './address';
 
-it.each([' a@b.org ', 'Ada (Ops) <a@b.org>', 'Müller, Inès < a@b.org >;', '"a@b.org" <a@b.org>', 'mailto:a@b.org'])(
-  'finds the address in %s',
-  (typed) => expect(bareAddress(typed)).toBe('a@b.org'),
-);
+const samples = JSON.parse(readFileSync('../tests/mail-addresses.json', 'utf8')) as Record<string, string>;
 
-it.each(['A <a@b.org>, C <c@b.org>', 'a@b.org, C <c@b.org>'])('does not pick one address of %s', (typed) =>
-  expect(bareAddress(typed)).toBe(typed),
+it.each(Object.entries(samples))('reads %j as the API does', (typed, address) =>
+  expect(bareAddress(typed)).toBe(address),
 );

@@ -1,13 +1,17 @@
 import { emailProblem } from '../roles';
+import { bareAddress } from './address';
 import { readCount } from './count';
 import { EMPTY, type Reading, tidy, value, wrong } from './reading';
 
 /** Addresses as a mail program copies them: separated by commas, semicolons, spaces or lines, with or without names. */
 export function readEmails(typed: string): Reading<string[]> {
-  const withoutNames = typed.replace(/"[^"@]*"/g, ' ').replace(/(?<=^|[,;>\n])[^,;<>@\n]*<([^<>]*)>/g, ' $1 ');
+  const withoutNames = typed
+    .replace(/"[^"@]*"|"[^"]*"(?=\s*<)/g, ' ')
+    .replace(/(?<=^|[,;>\n])[^,;<>@\n]*<([^<>]*)>/g, ' $1 ');
   const addresses = tidy(withoutNames)
     .split(/[,; ]+/)
-    .filter(Boolean);
+    .filter(Boolean)
+    .map(bareAddress);
   if (addresses.length === 0) return EMPTY;
   const problem = addresses.map(emailProblem).find((reason) => reason !== null);
   return problem ? wrong(problem) : value([...new Set(addresses)]);

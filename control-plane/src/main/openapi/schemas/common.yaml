@@ -57,6 +57,13 @@ ETag:
   description: Same as the ETag header; send it as If-Match.
   examples: ['"v1"']
 
+DisplayName:
+  type: string
+  description: Any text on one line, unique in its parent. Spaces at its ends are dropped.
+  minLength: 1
+  maxLength: 100
+  examples: [Storage full]
+
 Slug:
   type: string
   description: Unique in its parent.

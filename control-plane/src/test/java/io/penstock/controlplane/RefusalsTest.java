@@ -25,6 +25,55 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class RefusalsTest extends ApiTest {
     @Test
+    void aTakenNameIsRefusedAtItsField() {
+        Tenant tenant = Tenant.signedUp(base, "taken");
+        for (String list : List.of("/streams", "/kv", "/streams/a/consumers", "/alert-rules", "/users")) {
+            tenant.api().post(tenant.accountPath() + list, Map.of("name", "a"));
+            Answer again = tenant.api().post(tenant.accountPath() + list, Map.of("name", "a"));
+            assertThat(again.code()).as(list).isEqualTo("already_exists");
+            assertThat(again.text("invalid_parameters.0.field")).as(list).isEqualTo("name");
+        }
+    }
+
+    @Test
+    void anOverlapIsRefusedAtTheSubjects() {
+        Tenant tenant = Tenant.signedUp(base, "overlap");
+        String streams = tenant.accountPath() + "/streams";
+        tenant.api().post(streams, Map.of("name", "A", "subjects", List.of("a")));
+        for (String query : List.of("?dry_run=true", "")) {
+            Answer refused = tenant.api().post(streams + query, Map.of("name", "B", "subjects", List.of("a")));
+            assertThat(refused.text("invalid_parameters.0.field")).as(query).isEqualTo("subjects");
+        }
+    }
+
+    @Test
+    void anAlertRulesNameIsOneLineOfText() {
+        Tenant tenant = Tenant.signedUp(base, "names");
+        String rules = tenant.accountPath() + "/alert-rules";
+        assertThat(tenant.api().post(rules, Map.of("name", " Storage full ")).text("name"))
+                .isEqualTo("Storage full");
+        for (String name : List.of(" ", "two\r\nlines", "x".repeat(101))) {
+            assertThat(tenant.api().post(rules, Map.of("name", name)).text("invalid_parameters.0.field"))
+                    .isEqualTo("name");
+        }
+    }
+
+    @Test
+    void anAddressMayComeWithAName() {
+        Tenant tenant = Tenant.signedUp(base, "addresses");
+        String org = "/v1/orgs/" + tenant.org();
+        String typed = "Ada <ada@tenants.test>";
+        Map<String, String> channel = Map.of("name", "On call", "type", "email", "email", typed);
+        assertThat(List.of(
+                        tenant.api().post(org + "/notification-channels", channel, "Idempotency-Key", "named"),
+                        tenant.api().post(org + "/invitations", Map.of("email", typed, "role", "viewer")),
+                        tenant.api().post("/v1/password-reset", Map.of("email", typed))))
+                .allSatisfy(answer -> assertThat(answer.text("email")).isEqualTo("ada@tenants.test"));
+        Map<String, String> role = Map.of("email", "Me <" + tenant.email() + ">", "role", "billing");
+        assertThat(tenant.api().post(org + "/role-assignments", role).status()).isEqualTo(201);
+    }
+
+    @Test
     void nulIsNamed() {
         Tenant tenant = Tenant.signedUp(base, "nul");
         String org = "/v1/orgs/" + tenant.org();

@@ -1,5 +1,6 @@
 package io.penstock.billing.web;
 
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.problem.ProblemException;
 import java.text.Normalizer;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class Texts {
     }
 
     private static String email(String field, String address) {
-        String clean = requiredLine(field, address, MAX_EMAIL_LENGTH).toLowerCase(Locale.ROOT);
+        String clean =
+                requiredLine(field, Mailboxes.bare(address), MAX_EMAIL_LENGTH).toLowerCase(Locale.ROOT);
         if (!EMAIL.matcher(clean).matches()) {
             throw ProblemException.invalid(field, "\"" + clean + "\" is not a mail address");
         }

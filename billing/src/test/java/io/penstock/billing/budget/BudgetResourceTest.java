@@ -33,7 +33,7 @@ class BudgetResourceTest extends BudgetTestBase {
     void cleansWhatPeopleTypeAndMailsTheRecipients() {
         JsonNode budget = api().post(org.path("/budgets"), """
                         {"name":" Łódź\\r\\nteam ","amount":1000,"thresholds":[100,20,20],"action":" Alert",
-                         "recipients":[" Finance@Example.com ","finance@example.com"]}
+                         "recipients":[" Finance <Finance@Example.com> ","finance@example.com"]}
                         """).expect(201);
 
         assertThat(budget.path("name").asText()).isEqualTo("Łódź team");

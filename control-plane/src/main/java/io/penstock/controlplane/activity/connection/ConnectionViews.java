@@ -12,8 +12,6 @@ import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Connections and their events as the API shows them. Pure. */
 public final class ConnectionViews {
@@ -21,8 +19,6 @@ public final class ConnectionViews {
     public static final String ISSUED = "credential";
 
     private static final long NANOS_PER_MICRO = 1_000;
-    private static final Pattern REFUSED_SUBJECT =
-            Pattern.compile(" for (?:Publish|Subscription|Delivery) to \"((?:[^\"\\\\]|\\\\.)+)\"");
 
     private ConnectionViews() {}
 
@@ -120,6 +116,9 @@ public final class ConnectionViews {
             @Nullable @Doc("For an MQTT client, the subject in `reason` as a topic or filter.")
             String topic,
 
+            @Nullable @Doc("Null unless `reason` names a whole subject.")
+            RefusedOperation operation,
+
             @Doc(values = {"client", "websocket", "leaf", "mqtt"})
             String kind,
 
@@ -192,11 +191,13 @@ public final class ConnectionViews {
     }
 
     public static Event event(NodeQuestions.Row row, UserKeys.Owners owners) {
+        RefusedOperation operation = RefusedOperation.in(row.text("reason"));
         return new Event(
                 row.text("id"),
                 row.text("type").replace("leaf_", ""),
                 row.text("reason"),
-                row.text("kind").equals("mqtt") ? topicIn(row.text("reason")) : null,
+                row.text("kind").equals("mqtt") && operation != null ? topicOf(operation.subject()) : null,
+                operation,
                 row.text("kind"),
                 credential(row, owners),
                 login(row),
@@ -209,13 +210,7 @@ public final class ConnectionViews {
                 time(row, "last_at"));
     }
 
-    /** Null if the reason names no subject, or was cut off within it. */
-    private static String topicIn(String reason) {
-        Matcher found = REFUSED_SUBJECT.matcher(reason);
-        if (!found.find()) {
-            return null;
-        }
-        String subject = found.group(1).replaceAll("\\\\(.)", "$1");
+    private static String topicOf(String subject) {
         String withMqttWildcards =
                 subject.replaceAll("(?<![^.])\\*(?![^.])", "+").replaceAll("(?<![^.])>$", "#");
         return MqttTopics.toTopic(Subjects.fromUtf8(withMqttWildcards));

@@ -33,8 +33,6 @@ class EdgeSites {
 
     static final String PATH = "/v1/edge-sites/";
 
-    private static final int MAX_NAME = 100;
-
     private final EdgeSiteRepository sites;
     private final SiteViews views;
     private final AccountRepository accounts;
@@ -81,7 +79,7 @@ class EdgeSites {
         List<EdgeStream> streams = form.edgeStreams() == null ? List.of() : form.edgeStreams();
         EdgeStream.check(streams, "edge_streams", "edge_streams");
         EdgeSiteEntity site = new EdgeSiteEntity();
-        site.name = name(form.name());
+        site.name = Names.display(form.name());
         site.region = region(account, form.region());
         requireRoom(scope, account);
         site.id = ids.next("edge");
@@ -128,17 +126,6 @@ class EdgeSites {
                 .param("account_limit", own);
     }
 
-    private static String name(String given) {
-        String name = given.strip();
-        if (name.isEmpty()
-                || name.length() > MAX_NAME
-                || !Names.isWellFormed(name)
-                || name.matches("(?s).*\\p{Cc}.*")) {
-            throw ProblemException.invalid("name", "1 to " + MAX_NAME + " characters on one line");
-        }
-        return name;
-    }
-
     private String domain(String accountId, String given, String name) {
         if (given != null) {
             if (isTaken(accountId, given)) {
@@ -174,9 +161,9 @@ class EdgeSites {
             Scope scope, EdgeSiteEntity site, EdgeSiteResource.EdgeSitePatch patch, boolean resetsRegion) {
         SiteViews.EdgeSite before = views.site(scope, site);
         Map<String, Object> changed = new LinkedHashMap<>();
-        if (patch.name() != null && !name(patch.name()).equals(site.name)) {
-            changed.put("name", Map.of("from", site.name, "to", name(patch.name())));
-            site.name = name(patch.name());
+        if (patch.name() != null && !Names.display(patch.name()).equals(site.name)) {
+            changed.put("name", Map.of("from", site.name, "to", Names.display(patch.name())));
+            site.name = Names.display(patch.name());
         }
         if (resetsRegion
                 ? site.region != null

@@ -12,7 +12,17 @@ final class BrokerErrors {
         int code = error.path("err_code").asInt();
         int status = error.path("code").asInt();
         String said = error.path("description").asText("no description");
-        return explained(code, status, said).param("err_code", code).param("description", said);
+        return explained(code, status, withApiAdvice(said))
+                .param("err_code", code)
+                .param("description", said);
+    }
+
+    /** The broker advises NATS clients to use metadata where this API has fields. */
+    private static String withApiAdvice(String said) {
+        return said.replace("their metadata has penstock.single_replica=true", "they ask for exactly 1")
+                .replace("set the stream metadata penstock.single_replica to \"true\"", "ask for exactly 1 replica")
+                .replace("; lower max_bytes", "; lower the maximum size")
+                .replaceFirst("^(?:stream|consumer) metadata penstock\\.(?=\\w)", "");
     }
 
     private static ProblemException explained(int code, int status, String said) {
@@ -56,14 +66,17 @@ final class BrokerErrors {
                 overLimitOrNodesFull(said.contains("archive_bytes") ? "archive_bytes" : "storage_bytes", said);
             case 10028 -> overLimitOrNodesFull("memory_bytes", said);
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
-            case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");
+            case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's maximum of consumers");
             case 10121 ->
-                overLimit("max_ack_pending", said, "Lower max_ack_pending, check the stream's consumer_limits");
+                overLimit(
+                        "max_ack_pending",
+                        said,
+                        "Lower the maximum of pending acks, check the stream's limits for consumers");
             case 10122 ->
                 noRoom(
                         said,
-                        "Lower max_bytes, or raise the account's storage_max_stream_bytes or memory_max_stream_bytes.");
-            case 10113 -> noRoom(said, "Set max_bytes, or turn the account's max_bytes_required off.");
+                        "Lower the maximum size, or raise the account's storage_max_stream_bytes or memory_max_stream_bytes.");
+            case 10113 -> noRoom(said, "Set a maximum size, or turn the account's max_bytes_required off.");
             case 10120 ->
                 noRoom(said, "Choose a number of replicas for which the account has a tier, or add that tier.");
             case 19030 -> of(ErrorCode.STATE_CONFLICT, "The broker says: " + said + ".");
@@ -83,9 +96,9 @@ final class BrokerErrors {
     /** The broker uses one code for the account's limit and for full nodes. Only a pooled limit comes with figures. */
     private static ProblemException overLimitOrNodesFull(String limit, String said) {
         if (hasRemedy(said)) {
-            return overLimit(limit, said, "Lower max_bytes");
+            return overLimit(limit, said, "Lower the maximum size");
         }
-        return refused(said + ". Lower max_bytes. If the account's limit " + limit
+        return refused(said + ". Lower the maximum size. If the account's limit " + limit
                         + " has room for every replica, the nodes lack the space: ask the operator")
                 .param("limit", limit);
     }

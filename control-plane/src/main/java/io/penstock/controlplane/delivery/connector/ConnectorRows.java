@@ -212,8 +212,7 @@ public class ConnectorRows {
         ConnectorRow row = get(scope, seen.account(), seen.id());
         if (!position.equals(row.status().blockedAt())) {
             throw ProblemException.of(
-                    ErrorCode.STATE_CONFLICT,
-                    "The connector is not stalled at this position. Read blocked_at from its status again.");
+                    ErrorCode.STATE_CONFLICT, "The connector is not stalled at this position. Load its status again.");
         }
         sql.update(
                 "update connector set positions = cast(cast(positions as jsonb) || cast(? as jsonb) as text), start_after = now() where id = ?",
@@ -235,8 +234,8 @@ public class ConnectorRows {
                 scope.orgId(),
                 account,
                 name)) {
-            throw ProblemException.of(
-                    ErrorCode.ALREADY_EXISTS, "A connector of this name exists. Choose another name.");
+            throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "A connector of this name exists. Choose another name.")
+                    .at("name", "unique");
         }
     }
 

@@ -63,7 +63,7 @@ class ConnectorStreams {
             Fields.check(
                     definition.kafka() == null || !stream.info().inMemory(),
                     "stream",
-                    "kafka_in needs a stream with file storage");
+                    "a connector from Kafka needs a stream with file storage");
             String subjects = definition.subjectPrefix() + (definition.kafka() == null ? ".>" : ".*");
             Fields.check(
                     stream.takes(subjects),
@@ -79,7 +79,8 @@ class ConnectorStreams {
                         .path("producer_headers")
                         .asBoolean()) {
             throw ProblemException.of(
-                    ErrorCode.STATE_CONFLICT, "kafka_in is available once all broker nodes are upgraded.");
+                    ErrorCode.STATE_CONFLICT,
+                    "A connector from Kafka is available once all broker nodes are upgraded.");
         }
         if (deadLetters != null) {
             Fields.check(

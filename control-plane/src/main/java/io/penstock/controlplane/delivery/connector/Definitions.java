@@ -49,7 +49,7 @@ final class Definitions {
         check(
                 deadLetters != null || onError == Definition.OnError.STALL,
                 "dead_letter_subject",
-                "it is required with on_error dead_letter");
+                "it is required when failed messages become dead letters");
         if (type.inbound()) {
             unused("filter_subjects", form.filterSubjects(), type);
         } else {

@@ -8,6 +8,7 @@ import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorCreate;
+import io.penstock.controlplane.platform.web.Names;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.stream.Collectors;
  * @param entered the request's secrets, in plain text
  */
 record Draft(Settings settings, Map<String, String> entered) {
-    static final int MAX_NAME_CHARACTERS = 100;
     static final int MAX_SECRET_BYTES = 8_192;
 
     private static final String PASSWORD = "password";
@@ -57,11 +57,7 @@ record Draft(Settings settings, Map<String, String> entered) {
                             Definitions.url(merged.at("/webhook/url").asText()).tls()));
         }
         ConnectorCreate form = ConnectorJson.MAPPER.convertValue(merged, ConnectorCreate.class);
-        String name = Fields.required("name", form.name(), Integer.MAX_VALUE);
-        Fields.check(
-                name.codePointCount(0, name.length()) <= MAX_NAME_CHARACTERS,
-                "name",
-                "at most " + MAX_NAME_CHARACTERS + " characters");
+        String name = Names.display(Objects.requireNonNullElse(form.name(), ""));
         Definition definition = Definitions.of(form);
         if (before != null
                 && definition.kafka() != null

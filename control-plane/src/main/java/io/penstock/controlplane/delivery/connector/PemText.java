@@ -22,7 +22,9 @@ final class PemText {
             return null;
         }
         Fields.check(
-                !text.contains("PRIVATE KEY"), field, "it contains a private key, which belongs in secrets.tls_key");
+                !text.contains("PRIVATE KEY"),
+                field,
+                "it contains a private key, which belongs in the secret for the TLS key");
         List<String> blocks = blocks(field, text, "CERTIFICATE");
         Fields.check(
                 !blocks.isEmpty() && blocks.size() == text.split("-----BEGIN", -1).length - 1,

@@ -13,6 +13,7 @@ import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.streams.stream.RefusedSettings;
 import io.penstock.controlplane.streams.stream.Removals;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
@@ -285,7 +286,10 @@ public class Consumers {
     /** The configuration that the broker would store, or its refusal. */
     private ObjectNode check(String account, String stream, ObjectNode config, String action) {
         String api = "CONSUMER." + stream + "." + config.path("name").asText();
-        return send(config, sent -> jetStream.check(account, api, request(stream, sent, action)))
+        return send(
+                        config,
+                        sent -> RefusedSettings.ofConsumer(
+                                () -> jetStream.check(account, api, request(stream, sent, action))))
                 .deepCopy();
     }
 
@@ -317,7 +321,10 @@ public class Consumers {
                 "consumer." + action + "d",
                 path(account, stream, name),
                 details,
-                () -> send(config, sent -> jetStream.ensure(account, api, request(stream, sent, action)))));
+                () -> send(
+                        config,
+                        sent -> RefusedSettings.ofConsumer(
+                                () -> jetStream.ensure(account, api, request(stream, sent, action))))));
     }
 
     private void requireFree(String account, String stream, String name, Optional<Instant> earlier) {
@@ -332,6 +339,7 @@ public class Consumers {
             throw absent;
         }
         throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists. Choose another name.")
+                .at("name", "unique")
                 .param("err_code", 10148);
     }
 

@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -27,7 +26,6 @@ import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -88,7 +86,7 @@ public class ChannelResource {
     public record NotificationChannel(
             @Doc(id = "chan") String id,
             @Doc(id = "org") String organizationId,
-            @Doc(schema = "Slug") String name,
+            @Doc(schema = "DisplayName") String name,
 
             @Doc(values = {"email", "webhook", "slack", "pagerduty"})
             String type,
@@ -124,9 +122,7 @@ public class ChannelResource {
     /** A new channel. */
     @Schema(input = true)
     public record NotificationChannelCreate(
-            @Doc(schema = "Slug")
-            @NotNull(message = "a name is needed")
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "DisplayName") @NotNull(message = "a name is needed")
             String name,
 
             @Doc(
@@ -160,8 +156,7 @@ public class ChannelResource {
     /** What may be changed. */
     @Schema(input = true)
     public record NotificationChannelPatch(
-            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
-            String name,
+            @Doc(schema = "DisplayName") String name,
 
             @Doc("For the type email.") String email,
 

@@ -8,6 +8,7 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.controlplane.platform.web.Names;
 import io.penstock.egress.WebhookUrl;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -72,7 +73,7 @@ class Channels {
         ChannelEntity row = new ChannelEntity();
         row.id = ids.next("chan");
         row.orgId = scope.orgId();
-        row.name = name;
+        row.name = Names.display(name);
         row.type(type);
         row.target = to.target();
         if (to.secret() != null) {
@@ -101,7 +102,7 @@ class Channels {
             row.confirmed = false;
             code = codeIfNeeded(row);
         }
-        row.name = Objects.requireNonNullElse(name, row.name);
+        row.name = name == null ? row.name : Names.display(name);
         row.enabled = Objects.requireNonNullElse(enabled, row.enabled);
         if (newSecret || !before.equals(List.of(row.name, row.target, row.enabled))) {
             save(scope, "updated", row);

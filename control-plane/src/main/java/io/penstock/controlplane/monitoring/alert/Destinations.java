@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.alert;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
 import io.penstock.egress.WebhookUrl;
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -46,7 +47,7 @@ class Destinations {
     Destination ofNew(ChannelEntity.Type type, Form form) {
         refuseOtherFields(type, form);
         return switch (type) {
-            case EMAIL -> new Destination(email(stripped(form.email())), null);
+            case EMAIL -> new Destination(email(Mailboxes.bare(stripped(form.email()))), null);
             case WEBHOOK -> new Destination(url("url", form.url()), null);
             case SLACK -> {
                 String url = url("slack_url", form.slackUrl());

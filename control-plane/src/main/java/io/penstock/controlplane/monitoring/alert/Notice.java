@@ -37,7 +37,7 @@ record Notice(
         if (alert == null) {
             return List.of("This is a test. Alerts that are sent to this channel arrive like this one.");
         }
-        String rule = "Rule " + alert.ruleName() + " of the account " + accountName + " fired at "
+        String rule = "Rule \"" + alert.ruleName() + "\" of the account " + accountName + " fired at "
                 + ApiJson.format(alert.firedAt()) + ".";
         if (alert.resolution() == null) {
             return List.of(alert.detail(), rule);

@@ -35,7 +35,6 @@ import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -127,7 +126,7 @@ public class RuleResource {
     public record AlertRule(
             @Doc(id = "rule") String id,
             String accountId,
-            @Doc(schema = "Slug") String name,
+            @Doc(schema = "DisplayName") String name,
             boolean enabled,
 
             @Doc(
@@ -167,9 +166,7 @@ public class RuleResource {
     /** A rule's fields. The numbers are decimals so that a fraction is refused and not cut off. */
     @Schema(input = true)
     public record AlertRuleCreate(
-            @Doc(schema = "Slug")
-            @NotNull(message = "a name is needed")
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "DisplayName") @NotNull(message = "a name is needed")
             String name,
 
             Boolean enabled,
@@ -324,7 +321,7 @@ public class RuleResource {
                 .toList();
         RuleForms.refuseIf(!known.containsAll(wanted), "channel_ids", "the organisation has no such channel");
         row.condition = RuleForms.condition(form).stored(json);
-        row.name = form.name();
+        row.name = Names.display(form.name());
         row.enabled = !Boolean.FALSE.equals(form.enabled());
         row.channelIds = wanted;
     }

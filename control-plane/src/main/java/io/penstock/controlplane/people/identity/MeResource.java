@@ -12,6 +12,7 @@ import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -144,7 +145,7 @@ public class MeResource {
     public RestResponse<Void> delete(@CookieParam(AuthResource.COOKIE) String session, Body<MeDelete> body) {
         MeDelete form = body.read();
         Principal who = identities.current().principal();
-        if (!who.email().equalsIgnoreCase(form.email().strip())) {
+        if (!who.email().equalsIgnoreCase(Mailboxes.bare(form.email()))) {
             throw ProblemException.invalid("email", "match", "write your own address to confirm");
         }
         persons.delete(who.withoutSignInRules());

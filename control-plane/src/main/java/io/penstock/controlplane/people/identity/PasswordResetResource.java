@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Public;
+import io.penstock.support.mail.Mailboxes;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
@@ -39,7 +40,7 @@ public class PasswordResetResource {
             @Size(max = 254, message = "at most 254 characters")
             String email) {
         public PasswordResetRequest {
-            email = email == null ? null : email.strip();
+            email = Mailboxes.bare(email);
         }
     }
 

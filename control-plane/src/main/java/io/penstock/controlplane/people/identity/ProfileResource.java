@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
+import io.penstock.support.mail.Mailboxes;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotBlank;
@@ -180,6 +181,6 @@ public class ProfileResource {
     private static String normalised(String email) {
         return email == null
                 ? null
-                : email.replaceAll("[\\p{Cf}\\h]", " ").strip().toLowerCase(Locale.ROOT);
+                : Mailboxes.bare(email.replaceAll("\\p{Cf}", " ")).toLowerCase(Locale.ROOT);
     }
 }

@@ -11,6 +11,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Public;
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.sql.Sql;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Email;
@@ -48,7 +49,7 @@ public class SsoLinksResource {
             @Size(max = 254, message = "at most 254 characters")
             String email) {
         public SsoLinksRequest {
-            email = email == null ? null : email.strip().toLowerCase(Locale.ROOT);
+            email = email == null ? null : Mailboxes.bare(email).toLowerCase(Locale.ROOT);
         }
     }
 

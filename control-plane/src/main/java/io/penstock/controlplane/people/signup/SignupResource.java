@@ -9,6 +9,7 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.support.mail.Mailboxes;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Email;
@@ -59,7 +60,7 @@ public class SignupResource {
             @Nullable @Doc("Default: the part before the @.") @Size(min = 1, max = 80, message = "1 to 80 characters")
             String organizationName) {
         public SignupRequest {
-            email = email == null ? null : email.strip();
+            email = Mailboxes.bare(email);
         }
     }
 

@@ -52,16 +52,21 @@ final class DatabaseFailures {
             }
         }
         return sql(failure)
-                .map(SQLException::getSQLState)
                 .flatMap(DatabaseFailures::meaning)
                 .map(problem -> (RuntimeException) problem)
                 .orElse(failure);
     }
 
-    private static Optional<ProblemException> meaning(String state) {
+    private static Optional<ProblemException> meaning(SQLException failure) {
+        String state = failure.getSQLState();
         if (UNIQUE_VIOLATION.equals(state)) {
+            ProblemException taken =
+                    ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one.");
+            // The message names the constraint, and not every constraint is on a name.
             return Optional.of(
-                    ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one."));
+                    String.valueOf(failure.getMessage()).matches("(?s).*_name(_key)?\".*")
+                            ? taken.at("name", "unique")
+                            : taken);
         }
         if (FOREIGN_KEY_VIOLATION.equals(state)) {
             return Optional.of(

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.platform.web;
 
+import io.penstock.support.problem.ProblemException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -33,7 +34,21 @@ public final class Names {
 
     public static final String USER_KEY_RULE = "a public user nkey: U and 55 more characters";
 
+    private static final int LONGEST_DISPLAY_NAME = 100;
+
     private Names() {}
+
+    /** Trims or refuses the name of an alert rule, channel, connector or edge site, which only people read. */
+    public static String display(String given) {
+        String name = given.strip();
+        if (name.isEmpty()
+                || name.codePointCount(0, name.length()) > LONGEST_DISPLAY_NAME
+                || !isWellFormed(name)
+                || name.chars().anyMatch(Character::isISOControl)) {
+            throw ProblemException.invalid("name", "1 to " + LONGEST_DISPLAY_NAME + " characters on one line");
+        }
+        return name;
+    }
 
     /** Whether the broker takes this as the name of a stream or consumer. */
     public static boolean isBrokerName(String name) {

@@ -87,7 +87,7 @@ public class AccountDeletion {
         if (row.deletionProtection) {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED,
-                    "The account is protected from deletion. Set deletion_protection to false first.");
+                    "The account is protected from deletion. Turn off deletion protection first.");
         }
         pooled.delete(scope, row);
         row.state = "deleted";

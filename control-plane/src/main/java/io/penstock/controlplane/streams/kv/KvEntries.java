@@ -170,7 +170,7 @@ public class KvEntries {
         long payloadLimit = access.require(
                 bucket.account(), (scope, row) -> accounts.limits(row).payloadBytes());
         if (payloadLimit >= 0 && put.value().length > payloadLimit) {
-            throw tooLarge(put, payloadLimit, "the account's limit payload_bytes");
+            throw tooLarge(put, payloadLimit, "the account's maximum message size");
         }
         long valueLimit = bucket.info().maxMsgSize();
         if (valueLimit > 0 && put.value().length > valueLimit) {

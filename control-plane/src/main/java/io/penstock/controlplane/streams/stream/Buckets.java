@@ -124,7 +124,7 @@ public class Buckets {
         ObjectNode config = form.managed().apply(streams.edited(current, patch, protection), settings);
         return commands.of(() -> view(form, streams.update(current, form.kind(), config)))
                 .plan(() -> {
-                    StreamAccess.Found after = streams.tryUpdate(current, config);
+                    StreamAccess.Found after = streams.tryUpdate(current, form.kind(), config);
                     ObjectNode out = json.valueToTree(changed(before, view(form, after)));
                     return out.set("impact", removals.impact(current, after.info()));
                 })

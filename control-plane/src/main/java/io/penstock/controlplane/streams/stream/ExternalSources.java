@@ -70,7 +70,7 @@ public class ExternalSources {
         config.withArrayProperty("sources").add(source);
         config = Configs.STREAM_MANAGED.add(config, "sources");
         if (dryRun) {
-            streams.tryUpdate(current.get(), config);
+            streams.tryUpdate(current.get(), StreamKind.STREAM, config);
         } else {
             streams.update(current.get(), StreamKind.STREAM, config);
         }
@@ -93,7 +93,7 @@ public class ExternalSources {
             ObjectNode config = configOf(current);
             config.withArrayProperty("sources").removeIf(going);
             if (dryRun) {
-                streams.tryUpdate(current, config);
+                streams.tryUpdate(current, StreamKind.STREAM, config);
             } else {
                 streams.update(current, StreamKind.STREAM, config);
             }

@@ -35,7 +35,7 @@ public class PublishChecks {
     public void requireAccepted(String account, String subject, long bytes) {
         long limit = access.require(account, (_, row) -> accounts.limits(row).payloadBytes());
         if (limit >= 0 && bytes > limit) {
-            throw refusal("the payload has " + bytes + " bytes, and the account's payload_bytes is " + limit);
+            throw refusal("the payload has " + bytes + " bytes, and the account's maximum message size is " + limit);
         }
         try {
             jetStream.streamsAsKnown(account, subject).stream()

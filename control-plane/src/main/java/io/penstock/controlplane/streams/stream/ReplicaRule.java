@@ -21,7 +21,7 @@ record ReplicaRule(int usual, int minimum) {
             throw ProblemException.invalid(
                     FIELD,
                     "min_replicas",
-                    "at least " + minimum + ", the project's min_replicas, or 1 for a stream without copies");
+                    "at least " + minimum + ", the project's minimum, or 1 for a stream without copies");
         }
         // Also without a minimum: the broker may not have heard yet that the project has lowered it.
         boolean exempt = replicas == 1 && (asked.isNumber() || MetadataFlag.SINGLE_REPLICA.isSet(config));

@@ -200,7 +200,7 @@ public class StreamResource {
         ObjectNode config = Configs.STREAM_MANAGED.apply(streams.edited(current, patch, protection), patch);
         return commands.of(() -> StreamAccess.view(streams.update(current, StreamKind.STREAM, config)))
                 .plan(() -> {
-                    StreamAccess.Found after = streams.tryUpdate(current, config);
+                    StreamAccess.Found after = streams.tryUpdate(current, StreamKind.STREAM, config);
                     return plan(after, Streams.changes(current, after.info().config()))
                             .set("impact", removals.impact(current, after.info()));
                 })
@@ -257,7 +257,7 @@ public class StreamResource {
         if (found.deletionProtection()) {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED,
-                    "It is protected from deletion, of its messages too. Set deletion_protection to false first.");
+                    "It is protected from deletion, of its messages too. Turn off deletion protection first.");
         }
         return commands.<Object>of(() -> Map.of("purged", purges.purge(account, stream, form)))
                 .plan(() -> Map.of("would_purge", purges.count(account, stream, form)))

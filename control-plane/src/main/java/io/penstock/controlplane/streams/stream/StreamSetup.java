@@ -38,7 +38,7 @@ public class StreamSetup {
         config = Configs.STREAM_MANAGED.add(config, "subjects");
         config = MetadataFlag.DELETION_PROTECTION.set(config, current.deletionProtection());
         if (dryRun) {
-            streams.tryUpdate(current, config);
+            streams.tryUpdate(current, StreamKind.STREAM, config);
         } else {
             streams.update(current, StreamKind.STREAM, config);
         }

@@ -108,7 +108,10 @@ public class Streams {
         JetStream there = placing.forNew(context.regions(), wanted.config());
         toReplace(account, context, wanted).ifPresent(deleted -> {
             // The deleted stream is lost for good, so the broker must be willing to make the new one.
-            checks.through(there).replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name()));
+            RefusedSettings.ofStream(
+                    wanted.kind(),
+                    () -> checks.through(there)
+                            .replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name())));
             trash.purge(deleted);
         });
         JsonNode info = audit.around(
@@ -116,7 +119,9 @@ public class Streams {
                 wanted.kind().noun() + ".created",
                 wanted.kind().path(account, wanted.name()),
                 Map.of("config", shown(wanted.config())),
-                () -> there.ensure(account, "STREAM.CREATE." + wanted.name(), wanted.forBroker()),
+                () -> RefusedSettings.ofStream(
+                        wanted.kind(),
+                        () -> there.ensure(account, "STREAM.CREATE." + wanted.name(), wanted.forBroker())),
                 (scope, made) -> {
                     if (context.record().isPresent()) {
                         trash.forget(account, wanted.name());
@@ -132,9 +137,11 @@ public class Streams {
     /** The stream as {@link #create} would make it, or the refusal that it would get. */
     Found tryCreate(String account, StreamAccess.CreationContext context, NewStream wanted) {
         StreamChecks there = checks.through(placing.forNew(context.regions(), wanted.config()));
-        JsonNode config = toReplace(account, context, wanted).isPresent()
-                ? there.replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name()))
-                : there.create(account, wanted.forBroker());
+        JsonNode config = RefusedSettings.ofStream(
+                wanted.kind(),
+                () -> toReplace(account, context, wanted).isPresent()
+                        ? there.replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name()))
+                        : there.create(account, wanted.forBroker()));
         ObjectNode info = NODES.objectNode();
         info.set("config", config);
         info.put("created", clock.instant().toString());
@@ -159,6 +166,7 @@ public class Streams {
         }
         if (deleted == null) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one.")
+                    .at("name", "unique")
                     .param("err_code", 10058);
         }
         if (!wanted.replaceDeleted()) {
@@ -167,6 +175,7 @@ public class Streams {
                             "The name belongs to a deleted one that can still be restored. Restore it with POST "
                                     + wanted.kind().path(account, wanted.name())
                                     + "/actions/restore, or create with replace_deleted=true to lose it for good.")
+                    .at("name", "unique")
                     .param("recoverable", true)
                     .param("purge_at", ApiJson.format(deleted.purgeAt()));
         }
@@ -205,7 +214,9 @@ public class Streams {
                 Map.of("changes", changes(current, config), "deletion_protection", protection),
                 () -> same
                         ? current.info().json()
-                        : jetStream.of(current.info()).ensure(account, "STREAM.UPDATE." + name, config),
+                        : RefusedSettings.ofStream(
+                                kind,
+                                () -> jetStream.of(current.info()).ensure(account, "STREAM.UPDATE." + name, config)),
                 (scope, updated) -> {
                     if (protection != current.deletionProtection()) {
                         records.protect(scope, account, name, protection);
@@ -216,12 +227,15 @@ public class Streams {
     }
 
     /** The stream as {@link #update} would leave it, or the refusal that it would get. */
-    Found tryUpdate(Found current, ObjectNode config) {
+    Found tryUpdate(Found current, StreamKind kind, ObjectNode config) {
         if (config.equals(current.info().config())) {
             return new Found(current.account(), current.info(), false);
         }
         ObjectNode info = current.info().json().deepCopy();
-        info.set("config", checks.through(jetStream.of(current.info())).update(current.account(), config));
+        info.set(
+                "config",
+                RefusedSettings.ofStream(
+                        kind, () -> checks.through(jetStream.of(current.info())).update(current.account(), config)));
         return new Found(current.account(), new StreamInfo(info), false);
     }
 
@@ -266,8 +280,7 @@ public class Streams {
     private Instant restorableUntil(Found current, boolean permanent) {
         if (current.deletionProtection()) {
             throw ProblemException.of(
-                    ErrorCode.DELETION_PROTECTED,
-                    "It is protected from deletion. Set deletion_protection to false first.");
+                    ErrorCode.DELETION_PROTECTED, "It is protected from deletion. Turn off deletion protection first.");
         }
         boolean empty = current.info().messages() == 0;
         if (!permanent && !empty && !current.info().namesakes().isEmpty()) {

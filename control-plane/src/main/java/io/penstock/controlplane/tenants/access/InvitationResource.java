@@ -18,6 +18,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -108,7 +109,7 @@ public class InvitationResource {
             @Nullable @Doc("Null: the whole organisation.") @Size(max = 64, message = "at most 64 characters")
             String projectId) {
         public InvitationCreate {
-            email = email == null ? null : email.strip();
+            email = Mailboxes.bare(email);
         }
     }
 

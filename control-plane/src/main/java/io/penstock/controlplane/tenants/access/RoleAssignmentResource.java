@@ -19,6 +19,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -200,7 +201,7 @@ public class RoleAssignmentResource {
             throw ProblemException.invalid("principal_id", "one", "give principal_id or email, not both");
         }
         Optional<PrincipalRef> found = form.principalId() == null
-                ? names.memberByEmail(scope, form.email())
+                ? names.memberByEmail(scope, Mailboxes.bare(form.email()))
                 : names.find(scope, form.principalId());
         String field = form.principalId() == null ? "email" : "principal_id";
         return found.orElseThrow(() -> ProblemException.invalid(

@@ -301,7 +301,7 @@ public class ProjectResource {
         if (row.deletionProtection) {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED,
-                    "The project is protected from deletion. Set deletion_protection to false first.");
+                    "The project is protected from deletion. Turn off deletion protection first.");
         }
         long left = accounts.inProject(id, false);
         if (left > 0) {

@@ -14,8 +14,16 @@ class BrokerErrorsTest {
         ProblemException problem =
                 refusal(10047, "insufficient storage resources available: 3 replicas need 15 GiB; lower max_bytes");
         assertThat(problem)
-                .hasMessage("The account's limits leave no room for this: 3 replicas need 15 GiB; lower max_bytes.");
+                .hasMessage(
+                        "The account's limits leave no room for this: 3 replicas need 15 GiB; lower the maximum size.");
         assertThat(problem.params()).containsEntry("limit", "storage_bytes").containsEntry("err_code", 10047);
+    }
+
+    @Test
+    void advisesFieldsInsteadOfMetadataAndKeepsTheBrokersWords() {
+        String said = "at least 3 replicas unless their metadata has penstock.single_replica=true";
+        assertThat(refusal(10005, said)).hasMessageEndingWith("unless they ask for exactly 1.");
+        assertThat(refusal(10005, said).params()).containsEntry("description", said);
     }
 
     @Test

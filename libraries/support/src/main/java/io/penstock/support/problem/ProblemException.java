@@ -85,6 +85,11 @@ public final class ProblemException extends RuntimeException {
         return new ProblemException(code, getMessage(), params, List.copyOf(fields), headers);
     }
 
+    /** Names the field of the body that the detail is about. */
+    public ProblemException at(String field, String rule) {
+        return withInvalid(List.of(new InvalidParameter(field, rule, getMessage(), "body")));
+    }
+
     public ProblemException header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
