@@ -176,7 +176,8 @@ func (c *Client) once(ctx context.Context, call Call, body []byte) (*Answer, htt
 	tflog.Debug(ctx, "called the API", map[string]any{
 		"method": call.Method, "path": call.Path, "status": response.StatusCode, "request_id": response.Header.Get("X-Request-Id"),
 	})
-	if response.StatusCode >= http.StatusMultipleChoices {
+	// A 200 without JSON is a proxy's page. It must not pass for a deletion or an empty list.
+	if response.StatusCode >= http.StatusMultipleChoices || (response.StatusCode == http.StatusOK && !json.Valid(content)) {
 		return nil, response.Header, problemOf(call.Method, call.Path, response.StatusCode, response.Header, content)
 	}
 	answer := &Answer{

@@ -74,21 +74,16 @@ func AfterLoss(err error) bool {
 	return errors.As(err, &problem) && problem.AfterLoss
 }
 
-// IsGone tells whether the object is not there: never was, or is in the trash.
-func IsGone(err error) bool {
-	var problem *Problem
-	return errors.As(err, &problem) && (problem.Status == http.StatusNotFound || problem.Status == http.StatusGone)
-}
+// IsGone tells whether the API says that the object does not exist or is in the trash. A proxy's 404 does not count.
+func IsGone(err error) bool { return CodeOf(err) == "not_found" || IsInTrash(err) }
 
 // IsInTrash tells whether the object was deleted and can be restored.
-func IsInTrash(err error) bool {
-	var problem *Problem
-	return errors.As(err, &problem) && problem.Status == http.StatusGone
-}
+func IsInTrash(err error) bool { return CodeOf(err) == "deleted_recoverable" }
 
 func problemOf(method, path string, status int, header http.Header, body []byte) *Problem {
 	problem := &Problem{}
-	if json.Unmarshal(body, problem) != nil || problem.Code == "" {
+	// A gateway may use the code not_found too. The API's problem also repeats the status.
+	if json.Unmarshal(body, problem) != nil || problem.Code == "" || (IsGone(problem) && problem.Status != status) {
 		problem = &Problem{Code: "no_code", Detail: "The endpoint answered something that is not of the Penstock API; check `endpoint`."}
 		problem.Retryable = status >= http.StatusBadGateway
 	}

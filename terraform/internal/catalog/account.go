@@ -23,6 +23,14 @@ var Account = &engine.Kind{
 	Validate: validateAccount,
 	Plan:     planAccount,
 	Amend:    amendAccount,
+	Contents: []engine.Content{
+		{Title: "Streams", Path: "/v1/accounts/{id}/streams", Field: "name"},
+		{Title: "KV buckets", Path: "/v1/accounts/{id}/kv", Field: "name"},
+		{Title: "Object buckets", Path: "/v1/accounts/{id}/objects", Field: "name"},
+		{Title: "Users", Path: "/v1/accounts/{id}/users", Field: "name"},
+		{Title: "Connectors", Path: "/v1/accounts/{id}/connectors", Field: "name"},
+		{Title: "Exports", Path: "/v1/accounts/{id}/exports", Field: "name"},
+	},
 	Attrs: append(append([]kind.Attr{
 		id("`acct_…`"),
 		slug("Name, unique in the project"),

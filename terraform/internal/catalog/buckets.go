@@ -32,6 +32,8 @@ var KvBucket = &engine.Kind{
 	Plan:         planKvBucket,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("kv", "values"),
+	GuardReplace: guardName,
+	Contents:     []engine.Content{{Title: "Keys", Path: "/v1/accounts/{account}/kv/{name}/entries", Field: "key"}, consumersOf("KV_{name}")},
 	Attrs: bucketAttrs("kv bucket", kvBucketFields, []kind.Attr{
 		{Name: "history", Doc: "Values kept of each key; the server's default is 1"},
 		{Name: "max_value_size", Doc: "Largest value; -1 is the account's limit"},
@@ -61,6 +63,8 @@ var ObjectBucket = &engine.Kind{
 	Plan:         planBucket,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("objects", "bytes"),
+	GuardReplace: guardName,
+	Contents:     []engine.Content{{Title: "Objects", Path: "/v1/accounts/{account}/objects/{name}/items", Field: "name"}, consumersOf("OBJ_{name}")},
 	Attrs:        append(bucketAttrs("object bucket", objectBucketFields, nil), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
 }
 

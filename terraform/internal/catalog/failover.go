@@ -15,15 +15,7 @@ func planFailover(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 	if step.State == nil || env.Ready() != nil || reflect.DeepEqual(step.State, step.Plan) {
 		return nil
 	}
-	template := "/v1/accounts/{account}/streams/{name}"
-	if step.State["stream_name"] != nil {
-		template = "/v1/accounts/{account}/streams/{stream_name}"
-	}
-	path, err := engine.Expand(template, step.State)
-	if err != nil {
-		return err
-	}
-	stream, err := env.Client.Get(ctx, path, nil)
+	stream, err := read(ctx, env, streamPath(step.State), step.State)
 	if api.IsGone(err) {
 		return nil
 	}

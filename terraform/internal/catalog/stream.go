@@ -35,7 +35,13 @@ var Stream = &engine.Kind{
 	Plan:         planStream,
 	Amend:        amendStorage,
 	GuardDestroy: guardStream,
+	GuardReplace: guardName,
+	Contents:     []engine.Content{consumersOf("{name}")},
 	Attrs:        append(streamAttrs(), createdAt(), timeouts()),
+}
+
+func consumersOf(stream string) engine.Content {
+	return engine.Content{Title: "Consumers", Path: "/v1/accounts/{account}/streams/" + stream + "/consumers", Field: "name"}
 }
 
 func streamAttrs() []kind.Attr {
@@ -247,6 +253,29 @@ func validateStream(config kind.Values) []engine.Fault {
 		fault("duplicate_window", fmt.Sprintf("%s is longer than max_age %s: ids of messages that are gone cannot be remembered.", config["duplicate_window"], config["max_age"]))
 	}
 	return faults
+}
+
+// streamPath is the address of a stream, or of the stream that carries a bucket.
+func streamPath(state kind.Values) string {
+	if state["stream_name"] != nil {
+		return "/v1/accounts/{account}/streams/{stream_name}"
+	}
+	return "/v1/accounts/{account}/streams/{name}"
+}
+
+// guardName refuses to replace a stream or bucket that would keep its name in the trash.
+func guardName(ctx context.Context, env *engine.Env, state, plan kind.Values) error {
+	if state["delete_permanently"] == true || plan["replace_deleted"] != false || state["account"] != plan["account"] || state["name"] != plan["name"] {
+		return nil
+	}
+	stream, err := read(ctx, env, streamPath(state), state)
+	if err != nil && !api.IsGone(err) {
+		return err
+	}
+	if held := at(stream, "state", "messages"); held == nil || fmt.Sprint(held) == "0" {
+		return nil
+	}
+	return fmt.Errorf("%v holds data, so it stays restorable after the destroy and keeps its name. Set replace_deleted = true to give up the data", state["id"])
 }
 
 func guardStream(ctx context.Context, env *engine.Env, state kind.Values) error {

@@ -25,6 +25,22 @@ Attributes that are not named here are changed in place.
 
 A value that is not known until the apply counts as changed wherever a change replaces the object. Where a change is a plan error, the plan warns instead,
 and the apply stops if the value turns out to be another one.
+
+## Replacing a parent
+
+This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource. The plan fails if anything that it would destroy is protected.
+
+| Replaced | Its children |
+|---|---|
+| Stream or bucket | Consumers and entries are replaced in the same apply. Snapshot schedules, schema bindings, shares and connectors stay; an inbound Kafka connector then needs a reset. |
+| Account, user, export, share, service account | They are replaced in the same apply. |
+| Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan fails. |
+| Project | The plan fails while it has accounts or service accounts. |
+| Schema, notification channel | The apply fails, and keeps it, while a binding or rule uses it. |
+
+Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the name, is in another state or is left out by
+` + "`-target`" + ` needs another apply. The plan's warning lists what an account, stream or bucket holds, up to 100 names of each kind.
+With ` + "`-replace`" + `, Terraform may drop that warning unless another resource in the plan refers to the parent.
 `
 
 func main() {
@@ -44,6 +60,9 @@ func main() {
 				out.WriteString("| Attribute | A change is | Instead |\n|---|---|---|\n")
 			}
 			rows++
+			if a.Change == kind.Replaced {
+				a.Remedy = ""
+			}
 			fmt.Fprintf(&out, "| `%s` | %s | %s |\n", a.Name, a.Change, a.Remedy)
 		}
 		if rows == 0 {

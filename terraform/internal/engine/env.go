@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 )
 
@@ -36,6 +38,8 @@ type Env struct {
 	lists lists
 	// What one object's plan tells another's; guarded by mu.
 	notes map[string]any
+	// Warnings for the next resource's plan; guarded by mu.
+	postponed diag.Diagnostics
 }
 
 // Ready gives an error where calls cannot be made yet.

@@ -62,6 +62,8 @@ type Kind struct {
 	Example string
 	// Hidden lets a plan notice that a secret was replaced outside Terraform.
 	Hidden Hidden
+	// Contents are deleted with the object.
+	Contents []Content
 
 	// Validate the whole configuration; unknown values are Unknown.
 	Validate func(config kind.Values) []Fault
@@ -73,6 +75,8 @@ type Kind struct {
 	AmendOn string
 	// GuardDestroy refuses a destroy that would lose data; at plan and again at apply.
 	GuardDestroy func(ctx context.Context, env *Env, state kind.Values) error
+	// GuardReplace refuses a replacement whose create would fail after the destroy.
+	GuardReplace func(ctx context.Context, env *Env, state, plan kind.Values) error
 	// Create, Fetch, Change and Remove replace the plain calls where the API is not plain.
 	Create func(ctx context.Context, env *Env, k *Kind, plan kind.Values, body api.Object) (*api.Answer, error)
 	Fetch  func(ctx context.Context, env *Env, state kind.Values) (api.Object, error)

@@ -33,7 +33,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	changed := true
 	if state == nil {
 		r.planDefaults(ctx, config, plan, &resp.Diagnostics)
+		r.planNew(ctx, plan, req.Private, &resp.Diagnostics)
 	} else {
+		resp.Diagnostics.Append(r.noteExisting(ctx, state, resp.Private)...)
 		plan, _ = kind.Settle(r.kind.Attrs, config, state, plan)
 		plan = r.takeBack(ctx, config, plan, req.Private, &resp.Diagnostics)
 		changed = kind.MarkVolatile(r.kind.Attrs, state, plan)
@@ -47,7 +49,10 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if state != nil {
 		r.kind.warnOfDrift(ctx, config, state, plan, req.Private, &resp.Diagnostics)
-		replace := false
+		replace := r.goesWithParent(state, &resp.Diagnostics)
+		if replace {
+			resp.RequiresReplace = append(resp.RequiresReplace, path.Root("id"))
+		}
 		if r.object(state, plan, &resp.Diagnostics, func(at path.Path) {
 			replace = true
 			resp.RequiresReplace = append(resp.RequiresReplace, at)
@@ -56,7 +61,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		}
 		if replace {
 			r.openForNew(config, plan)
-			r.planDestroy(ctx, state, &resp.Diagnostics)
+			r.planReplacement(ctx, state, plan, &resp.Diagnostics)
 		} else if changed && r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
 			r.noteChange(state)
 			r.tryChange(ctx, config, state, plan, version(ctx, req.Private), &resp.Diagnostics)
@@ -98,14 +103,16 @@ func (r *Resource) openForNew(config, plan kind.Values) {
 
 func (r *Resource) isDefaulted(name string) bool { return name == "organization" || name == "project" }
 
-// planDestroy refuses a destroy at plan time.
+// planDestroy refuses a destroy at plan time, or names what goes with the object.
 func (r *Resource) planDestroy(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
 	if !r.ready(diagnostics) {
 		return
 	}
 	if err := r.guard(ctx, state); err != nil {
 		diagnostics.AddError("Refusing to destroy "+r.kind.TypeName(), err.Error())
+		return
 	}
+	r.warnOfContents(ctx, state, diagnostics)
 }
 
 // planDefaults fills the provider's organisation and project into a new object.
@@ -143,7 +150,7 @@ func (r *Resource) object(state, plan kind.Values, diagnostics *diag.Diagnostics
 		for _, name := range objection.Path[1:] {
 			at = at.AtName(name)
 		}
-		wanted := objection.Replace || allowsReplacement(plan)
+		wanted := objection.Replace || allowsReplacement(plan) || (objection.Unsure && r.parentFate(state) == replaced)
 		switch {
 		case r.kind.madeAnew(objection, plan):
 		case wanted && replace != nil:
@@ -152,6 +159,9 @@ func (r *Resource) object(state, plan kind.Values, diagnostics *diag.Diagnostics
 			refused = true
 			diagnostics.AddAttributeError(at, "Changed while applying", fmt.Sprintf("`%s` of %s %v was unknown in the plan and is another one now. Plan again.",
 				objection.Path[0], r.kind.TypeName(), state["id"]))
+		case objection.Unsure && r.env.fateOf(state[objection.Path[0]]) == replaced:
+			refused = true
+			diagnostics.AddAttributeError(at, "Refusing to replace "+r.kind.TypeName(), r.kind.cannotFollow(objection.Path[0], state))
 		case objection.Unsure:
 			diagnostics.AddAttributeWarning(at, "The apply may stop at "+r.kind.TypeName(), fmt.Sprintf(
 				"`%s` of %v is not known until the apply and cannot be changed in place. If it turns out to be another value, the apply stops with an error here.",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -140,10 +141,8 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 		resp.State.RemoveResource(ctx)
 		return
 	case api.IsGone(err):
-		organization, _ := state["organization"].(string)
-		organization = cmp.Or(organization, noted(ctx, req.Private, "organization"))
-		if away := r.env.requireIn(ctx, organization); away != nil {
-			resp.Diagnostics.AddError("Cannot read "+r.kind.TypeName(), fmt.Sprintf("%v\n%v", err, away))
+		if away := r.confirmGone(ctx, err, state, req.Private); away != nil {
+			resp.Diagnostics.AddError("Cannot read "+r.kind.TypeName(), away.Error())
 			return
 		}
 		resp.State.RemoveResource(ctx)
@@ -154,12 +153,22 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	}
 	values := r.kind.read(r.kind.withoutLabels(r.env, object, state), state)
 	resp.Diagnostics.Append(r.kind.noteRefresh(ctx, object, state, values, resp.Private)...)
+	r.noteRefreshed(values)
 	if r.kind.Warn != nil {
 		for _, text := range r.kind.Warn(object) {
 			resp.Diagnostics.AddWarning(fmt.Sprintf("Note on %s %q", r.kind.TypeName(), nameOf(values)), text)
 		}
 	}
 	r.write(ctx, values, api.Text(object, "etag"), &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
+}
+
+// confirmGone returns an error if the API's "not found" may only mean that the token belongs to another organisation.
+func (r *Resource) confirmGone(ctx context.Context, gone error, state kind.Values, data private) error {
+	organization, _ := state["organization"].(string)
+	if err := r.env.requireIn(ctx, cmp.Or(organization, noted(ctx, data, "organization"))); err != nil {
+		return errors.Join(gone, err)
+	}
+	return nil
 }
 
 // Update changes the object in place.
@@ -214,6 +223,9 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	err := r.guard(ctx, state)
 	if err == nil {
 		err = r.kind.remove(ctx, r.env, state, version(ctx, req.Private))
+	}
+	if api.IsGone(err) {
+		err = r.confirmGone(ctx, err, state, req.Private)
 	}
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot delete "+r.kind.TypeName(), err.Error())

@@ -225,7 +225,7 @@ func (k *Kind) moved(before, after kind.Values) []string {
 	return out
 }
 
-// remove deletes the object; one that is gone already is fine.
+// remove deletes the object.
 func (k *Kind) remove(ctx context.Context, env *Env, state kind.Values, etag string) error {
 	call := func(version string) error {
 		if k.Remove != nil {
@@ -242,9 +242,6 @@ func (k *Kind) remove(ctx context.Context, env *Env, state kind.Values, etag str
 		} else {
 			err = call(version)
 		}
-	}
-	if api.IsGone(err) {
-		return nil
 	}
 	return err
 }
@@ -282,7 +279,8 @@ func AwaitOperation(ctx context.Context, env *Env, operation api.Object) error {
 		}
 		newer, err := env.Client.Get(ctx, "/v1/operations/"+url.PathEscape(api.Text(operation, "id")), nil)
 		if err != nil {
-			return err
+			// The cause is not wrapped, because a missing operation does not mean that its object is gone.
+			return fmt.Errorf("the result of operation %s is unknown: %v", api.Text(operation, "id"), err)
 		}
 		operation = newer
 	}

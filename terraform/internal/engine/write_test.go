@@ -36,3 +36,10 @@ func TestWhatWasMadeAnewIsFoundAfterASecondKill(t *testing.T) {
 		t.Errorf("deleted %s, made %s, found %s", first, second, third)
 	}
 }
+
+func TestAMissingOperationDoesNotMeanThatItsObjectIsGone(t *testing.T) {
+	_, env, _ := losing(t)
+	if err := engine.AwaitOperation(t.Context(), env, api.Object{"id": "op_1", "state": "running"}); err == nil || api.IsGone(err) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -160,6 +160,21 @@ func TestTokenOfAnotherOrganisationEmptiesNoState(t *testing.T) {
 	}})
 }
 
+func TestTokenOfAnotherOrganisationDeletesNothingOnPaper(t *testing.T) {
+	f := serve(t)
+	providertest.Run(t, resource.TestCase{
+		AdditionalCLIOptions: &resource.AdditionalCLIOptions{Plan: resource.PlanOptions{NoRefresh: true}},
+		Steps: []resource.TestStep{
+			{Config: f.with(base)},
+			{
+				PreConfig:   func() { f.MoveToken("org_01J9ZQ4T7YJ3M5X8R2B6C0D1EG") },
+				Config:      f.with(accountBase),
+				ExpectError: regexp.MustCompile(`(?s)Cannot delete penstock_user.*does\s+not\s+work\s+in`),
+			},
+			{PreConfig: func() { f.MoveToken(contract.OrganizationID) }, Config: f.with(base), PlanOnly: true},
+		}})
+}
+
 func TestTokenOfAnotherOrganisationEmptiesNoStateThatNamesNone(t *testing.T) {
 	f := serve(t)
 	accountAlone := f.with(`

@@ -107,6 +107,14 @@ describe('sharing', () => {
 });
 
 describe('several objects', () => {
+  it.each(['kv_bucket', 'object_bucket'] as const)('refer to the stream of a %s', (kind) => {
+    const made = renderAll([
+      { kind, object: { account_id: 'acct_1', name: 'b', stream_name: 'CARRIER' } },
+      { kind: 'snapshot_schedule', object: { account_id: 'acct_1', stream: 'CARRIER' } },
+    ]);
+    expect(made[1]?.resource).toContain(`= penstock_${kind}.b.stream_name`);
+  });
+
   it('refer to each other, and labels that meet get a number', () => {
     const account = { id: 'acct_1', project_id: 'proj_1', name: 'orders' };
     const made = renderAll([

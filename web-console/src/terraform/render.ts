@@ -215,6 +215,10 @@ export function renderAll(items: readonly Item[], outer: References = NONE): Ren
   for (const { kind, object, label } of labelled) {
     const { key, attribute } = knownAs(kind, object as Raw);
     if (key) references.set(key, `penstock_${kind}.${label}.${attribute}`);
+    if (kind === 'kv_bucket' || kind === 'object_bucket') {
+      const bucket = object as Raw;
+      references.set(`stream ${bucket.account_id}/${bucket.stream_name}`, `penstock_${kind}.${label}.stream_name`);
+    }
   }
   return labelled.map(({ kind, object, label }) => render(kind, object, { label, references }));
 }

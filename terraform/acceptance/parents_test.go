@@ -1,0 +1,74 @@
+package acceptance
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/penstock/terraform-provider-penstock/internal/cases"
+)
+
+const moreChildren = `
+resource "penstock_import" "shared" {
+  account = penstock_account.b.id
+  name    = "events"
+  share   = penstock_share.s.id
+  type    = "stream"
+}
+resource "penstock_consumer" "of_bucket" {
+  for_each = { k = penstock_kv_bucket.k, o = penstock_object_bucket.o }
+  account  = penstock_account.a.id
+  stream   = each.value.stream_name
+  name     = "watcher"
+}
+`
+
+func replacing(command string, addresses ...string) []string {
+	args := strings.Fields(command)
+	for _, address := range addresses {
+		args = append(args, "-replace=penstock_"+address)
+	}
+	return args
+}
+
+func (f *folder) mustRefuse(args []string, wanted ...string) {
+	f.t.Helper()
+	out, ok := f.run(append(args, "-no-color")...)
+	for _, want := range wanted {
+		if ok || !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+			f.t.Errorf("terraform %v is not refused with %q:\n%s", args, want, out)
+		}
+	}
+}
+
+func TestAccChildrenComeBackWithTheirParents(t *testing.T) {
+	t.Parallel()
+	_, suffix := stack(t)
+	const apply = "apply -auto-approve"
+	host := ownAddress(t)
+	config := strings.NewReplacer("KEY", cases.UserKey, "SIGNER", cases.NewAccountKey(), "CURVE", cases.CurveKey, "BROKER", host, "127.0.0.2:9000", host).
+		Replace(cases.With(everything+moreChildren, suffix))
+	f := workIn(t, config)
+	add := func(resource, lines string) {
+		config = strings.Replace(config, resource+" {", resource+" {\n"+lines, 1)
+		f.write(config)
+	}
+	f.destroyLater()
+	f.mustSay(replacing(apply))
+
+	f.mustRefuse(replacing("plan -refresh=false", "project.p"), "replaces the `project`")
+	f.write(strings.NewReplacer("= penstock_stream.s.name", `= "ORDERS"`,
+		`"penstock_stream" "s" {`, `"penstock_stream" "s" {`+"\ndepends_on = [penstock_consumer.pull]").Replace(config))
+	f.mustRefuse(replacing("plan -refresh=false", "signing_key_group.g", "kv_bucket.k", "stream.s"),
+		"replaces the `signing_key_group`", "replace_deleted = true", "/ORDERS/worker would be deleted")
+
+	add(`"penstock_stream" "plain"`, "first_seq = 2\nallow_destructive_replace = true\nforce_destroy = true")
+	add(`"penstock_kv_bucket" "k"`, "replace_deleted = true")
+	add(`"penstock_user" "u"`, "allow_destructive_replace = true")
+	f.mustRun("taint", "penstock_kv_bucket.k")
+	f.mustSay(replacing(apply, "stream.s", "object_bucket.o", "signing_key_group.g", "user.callout", "export.e", "export.open", "service_account.s"),
+		`Consumers: "worker"`, `Keys: "limits/a.b"`)
+	f.mustHaveNoChanges()
+
+	f.mustSay(replacing(apply+" -refresh=false", "account.a", "account.b", "account.login"), `KV buckets: "settings"`)
+	f.mustHaveNoChanges()
+}

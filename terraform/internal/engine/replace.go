@@ -1,0 +1,231 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
+)
+
+// Terraform does not tell a child that its parent is replaced, and a reference by name does not change. But it plans the parent
+// first and in the same process, so the parent leaves notes in the Env.
+
+// Content is a list of objects that the API deletes with their parent.
+type Content struct {
+	// Title in the plan's warning, such as "Consumers".
+	Title string
+	// Path of the list, with the parent's attributes.
+	Path string
+	// Field that names an object.
+	Field string
+}
+
+// fate is what a plan does with an object.
+type fate int
+
+const (
+	kept fate = iota
+	created
+	replaced
+)
+
+const (
+	// plannedKey holds the object's key in the private state.
+	plannedKey = "planned"
+	mostNamed  = 100
+)
+
+// fateOf takes an object's key, or the path of one of its Contents.
+func (e *Env) fateOf(key any) fate {
+	if e.Ready() != nil {
+		return kept
+	}
+	found, _ := e.Noted(fmt.Sprint("fate of ", key)).(fate)
+	return found
+}
+
+// key is unique among all kinds. For an object with an id of the API, it is that id.
+func (k *Kind) key(values kind.Values) string {
+	if k.ByName {
+		return k.Name + " " + k.compositeID(values)
+	}
+	return fmt.Sprint(values["id"])
+}
+
+func (r *Resource) noteFate(values kind.Values, planned fate) {
+	if r.env.Ready() != nil {
+		return
+	}
+	r.env.Note("fate of "+r.kind.key(values), planned)
+	for _, content := range r.kind.Contents {
+		if path, err := Expand(content.Path, values); err == nil {
+			r.env.Note("fate of "+path, planned)
+		}
+	}
+}
+
+// unplannedNote names the note that holds an object between its refresh and its plan.
+func (k *Kind) unplannedNote(values kind.Values) (string, bool) {
+	path, err := Expand(k.Collection+"/{name}", values)
+	return "unplanned " + path, err == nil
+}
+
+func (r *Resource) noteRefreshed(state kind.Values) {
+	if name, ok := r.kind.unplannedNote(state); ok {
+		r.env.Note(name, state)
+	}
+}
+
+// noteExisting records an object that is planned from its state, and returns the postponed warnings.
+func (r *Resource) noteExisting(ctx context.Context, state kind.Values, data privateWriter) diag.Diagnostics {
+	if r.env.Ready() != nil {
+		return nil
+	}
+	if name, ok := r.kind.unplannedNote(state); ok {
+		r.env.Note(name, nil)
+	}
+	r.noteFate(state, kept)
+	r.env.Note("state of "+r.kind.key(state), state)
+	if path, err := Expand(r.kind.Collection, state); err == nil {
+		r.env.Note("child in "+path, fmt.Sprint(r.kind.TypeName(), " ", state["id"]))
+	}
+	return append(r.env.takePostponed(), note(ctx, data, plannedKey, r.kind.key(state))...)
+}
+
+// planNew finds out whether an object without a state replaces another. For -replace and replace_triggered_by, Terraform plans
+// twice and passes the private state on. It refreshes a tainted object, and then plans it as new.
+func (r *Resource) planNew(ctx context.Context, plan kind.Values, data private, diagnostics *diag.Diagnostics) {
+	if r.env.Ready() != nil {
+		return
+	}
+	if old, ok := r.env.Noted("state of " + noted(ctx, data, plannedKey)).(kind.Values); ok {
+		if r.env.fateOf(r.kind.key(old)) != replaced {
+			r.planForced(ctx, old, plan, diagnostics)
+		}
+		return
+	}
+	name, _ := r.kind.unplannedNote(plan)
+	if tainted, ok := r.env.Noted(name).(kind.Values); ok {
+		r.planReplacement(ctx, tainted, plan, diagnostics)
+	} else if r.env.fateOf(r.kind.key(plan)) == kept {
+		r.noteFate(plan, created)
+	}
+}
+
+// planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them. A child that
+// was planned earlier would be lost unannounced, which is an error.
+func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, diagnostics *diag.Diagnostics) {
+	var found diag.Diagnostics
+	r.planReplacement(ctx, state, plan, &found)
+	diagnostics.Append(found.Errors()...)
+	r.env.postpone(found.Warnings())
+	for _, content := range r.kind.Contents {
+		path, _ := Expand(content.Path, state)
+		if child := r.env.Noted("child in " + path); child != nil {
+			diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), fmt.Sprintf(
+				"%v would be deleted with %q and not created again. Make it refer to this resource instead of spelling out its name or id.", child, nameOf(state)))
+		}
+	}
+}
+
+func (e *Env) postpone(warnings diag.Diagnostics) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.postponed.Append(warnings...)
+}
+
+func (e *Env) takePostponed() diag.Diagnostics {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	warnings := e.postponed
+	e.postponed = nil
+	return warnings
+}
+
+// planReplacement runs the guards now, because the apply destroys the children before it reaches their parent.
+func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values, diagnostics *diag.Diagnostics) {
+	r.noteFate(state, replaced)
+	r.planDestroy(ctx, state, diagnostics)
+	if r.kind.GuardReplace == nil || diagnostics.HasError() {
+		return
+	}
+	if err := r.kind.GuardReplace(ctx, r.env, state, plan); err != nil {
+		diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), err.Error())
+	}
+}
+
+// parentFate is the fate of the account, stream or bucket with which the API would delete the object.
+func (r *Resource) parentFate(state kind.Values) fate {
+	if account, ok := state["account"].(string); ok && r.env.fateOf(account) == replaced {
+		return replaced
+	}
+	path, err := Expand(r.kind.Collection, state)
+	if err != nil {
+		return kept
+	}
+	return r.env.fateOf(path)
+}
+
+// cannotFollow explains why an object stops the replacement of the parent that an attribute names.
+func (k *Kind) cannotFollow(attr string, state kind.Values) string {
+	a, _ := kind.Find(k.Attrs, attr)
+	text := fmt.Sprintf("This plan replaces the `%s` of %q, which cannot move to the new one. %s", attr, nameOf(state), a.Remedy)
+	if k.has("allow_destructive_replace") {
+		text += " Or set allow_destructive_replace = true to replace it too."
+	}
+	return text
+}
+
+// goesWithParent tells whether this plan replaces the stream or bucket that holds the object. A parent that is only known to be
+// new may just lack its import, so its children get a warning and stay.
+func (r *Resource) goesWithParent(state kind.Values, diagnostics *diag.Diagnostics) bool {
+	if r.kind.Parent == nil || !r.kind.Parent.ByName {
+		return false
+	}
+	parent := r.parentFate(state)
+	if parent == created {
+		diagnostics.AddWarning(fmt.Sprintf("%s %v may be deleted with its %s", r.kind.TypeName(), state["id"], r.kind.ParentAttr),
+			fmt.Sprintf("This plan creates %q. If it also destroys the present one, apply a second time to create this object again.", state[r.kind.ParentAttr]))
+	}
+	return parent == replaced
+}
+
+// warnOfContents names what is deleted with an object, whether or not Terraform manages it.
+func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
+	var lines []string
+	for _, content := range r.kind.Contents {
+		names, err := content.names(ctx, r.env, state)
+		if err != nil && !api.IsGone(err) {
+			lines = append(lines, fmt.Sprintf("%s could not be listed: %v", content.Title, err))
+		} else if len(names) > 0 {
+			lines = append(lines, content.Title+": "+strings.Join(names, ", "))
+		}
+	}
+	if len(lines) > 0 {
+		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
+			strings.Join(lines, "\n")+"\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again.")
+	}
+}
+
+func (c Content) names(ctx context.Context, env *Env, parent kind.Values) ([]string, error) {
+	path, err := Expand(c.Path, parent)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for object, err := range env.Client.Pages(ctx, path, nil) {
+		if err != nil {
+			return nil, err
+		}
+		if len(names) == mostNamed {
+			return append(names, "and more"), nil
+		}
+		names = append(names, strconv.Quote(api.Text(object, c.Field)))
+	}
+	return names, nil
+}
