@@ -11,7 +11,7 @@ export const OPERATE: readonly Shot[] = [
   { name: 'audit-filtered', before: (api) => (api.state.audit = []), path: `${ORG}/audit?action=stream.deleted&since=1h` },
   { name: 'audit', path: `${ORG}/audit` },
   { name: 'palette', path: `${A}/streams`, act: async (page) => {
-    await page.keyboard.press('Control+k');
+    await page.getByRole('button', { name: /Open command palette/ }).click();
     await page.getByRole('combobox').fill('ord');
   } },
   { name: 'selection', path: `${A}/streams`, act: (page) => page.getByLabel('Select PAYMENTS', { exact: true }).check() },
