@@ -57,6 +57,7 @@ test('the form offers what can work, and shows the refusal of the dry run', asyn
   await expect(page.getByText(detail)).toBeVisible();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByLabel('Maximum size', { exact: true })).toHaveAccessibleDescription(new RegExp(detail));
+  await expect(page.getByRole('button', { name: 'Create stream' })).toBeEnabled();
 });
 
 test('a pause asks which of two days is meant', async ({ page, state, url }) => {

@@ -9,6 +9,7 @@ import type { DryRun, KvBucket, KvBucketCreate, KvBucketPatch, ObjectBucket } fr
 import { type ApiError, asApiError } from '../api/error';
 import { newIdempotencyKey } from '../api/client';
 import { bucketCommand, bucketErrors, type BucketForm, type BucketKind, bucketReadings, bucketSentence, fromBucket, toBucket } from './bucket-model';
+import { blockingErrors } from '../lib/form-errors';
 import { type Change, changesOf, diffText, toPatch } from '../lib/changes';
 import { curl, terraformTab } from '../lib/code-tabs';
 import { mergeRows } from '../lib/merge';
@@ -80,7 +81,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
   const values = form.values;
   const list = start ? changesOf(toBucket(first), toBucket(values)) : [];
   const exists = !start && taken.includes(values.name);
-  const wrong = Object.keys(form.errors).length + (exists && !form.errors.name ? 1 : 0);
+  const wrong = blockingErrors(form) + (exists && !form.errors.name ? 1 : 0);
 
   const incomplete = exists || Object.keys(bucketErrors(values)).length > 0;
   const dryRun = useDryRun([kind, account, start?.etag, toBucket(values)], incomplete ? 'incomplete' : start && list.length === 0 ? 'none' : 'yes', async () =>

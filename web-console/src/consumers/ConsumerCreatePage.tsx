@@ -6,6 +6,7 @@ import { type ApiError, asApiError } from '../api/error';
 import { withManaged } from '../api/field';
 import { CONSUMER_FIELDS } from '../api/fields.gen';
 import { useConsumers, useRefresh, useStream } from '../api/queries';
+import { blockingErrors } from '../lib/form-errors';
 import { consumerCreateTabs } from '../lib/code-tabs';
 import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer, type ConsumerFormApi } from './consumer-model';
 import { Button, ButtonLink } from '../ui/Button';
@@ -38,7 +39,7 @@ export function ConsumerCreatePage() {
   const values = form.values;
   const config = toConsumer(values);
   const taken = (consumers.data ?? []).some((consumer) => consumer.name === values.name);
-  const wrong = Object.keys(form.errors).length + (taken && !form.errors.name ? 1 : 0);
+  const wrong = blockingErrors(form) + (taken && !form.errors.name ? 1 : 0);
 
   const submit = form.onSubmit(async () => {
     if (taken || busy) return;

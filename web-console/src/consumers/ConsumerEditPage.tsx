@@ -5,6 +5,7 @@ import { api, body } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
 import { useConsumer, useRefresh, useStream } from '../api/queries';
 import type { Consumer, ConsumerDryRun, ConsumerPatch } from '../api/types';
+import { blockingErrors } from '../lib/form-errors';
 import { type Change, changesOf, diffText, toPatch } from '../lib/changes';
 import { consumerEditTabs } from '../lib/code-tabs';
 import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, fromConsumer, toConsumer, type ConsumerFormApi } from './consumer-model';
@@ -89,7 +90,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
     }
   };
 
-  const wrong = Object.keys(form.errors).length;
+  const wrong = blockingErrors(form);
   const blocked = busy ? 'The change is being saved.' : wrong > 0 ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix` : list.length === 0 ? 'Nothing is changed yet.' : null;
   return (
     <>

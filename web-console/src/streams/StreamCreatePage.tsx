@@ -7,6 +7,7 @@ import { ApiError, asApiError } from '../api/error';
 import { withManaged } from '../api/field';
 import { STREAM_FIELDS } from '../api/fields.gen';
 import { useAccount, useRefresh, useStream, useStreams } from '../api/queries';
+import { blockingErrors } from '../lib/form-errors';
 import { streamCreateTabs } from '../lib/code-tabs';
 import { EMPTY_SOURCE } from '../origins/source-form';
 import { briefConfig, EMPTY_STREAM, fromStream, type StreamForm, streamErrors, toConfig } from './stream-model';
@@ -100,7 +101,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   const dryRun = useDryRun(['stream', account, config], complete ? 'yes' : 'incomplete', async () =>
     dryBody(await api.POST('/v1/accounts/{account}/streams', { params: { path: { account }, query: { dry_run: true } }, body: config })),
   );
-  const shownWrong = Object.keys(form.errors).length + (overlap && !form.errors.subjects ? 1 : 0) + (taken && !form.errors.name ? 1 : 0);
+  const shownWrong = blockingErrors(form) + (overlap && !form.errors.subjects ? 1 : 0) + (taken && !form.errors.name ? 1 : 0);
 
   const submit = form.onSubmit(async () => {
     if (overlap || taken) return;

@@ -5,6 +5,7 @@ import { api, body, dryBody } from '../api/client';
 import { ApiError, asApiError } from '../api/error';
 import { useAccount, useRefresh, useStream, useStreams } from '../api/queries';
 import type { Stream } from '../api/types';
+import { blockingErrors } from '../lib/form-errors';
 import { streamEditTabs } from '../lib/code-tabs';
 import { diffText } from '../lib/changes';
 import { mergeRows } from '../lib/merge';
@@ -103,7 +104,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
     if (overlap || list.length === 0) return;
     void save(list, start.etag);
   });
-  const wrong = Object.keys(form.errors).length + (overlap && !form.errors.subjects ? 1 : 0);
+  const wrong = blockingErrors(form) + (overlap && !form.errors.subjects ? 1 : 0);
   const blocked = busy
     ? 'The change is being saved.'
     : wrong > 0
