@@ -4,7 +4,7 @@ import { A } from './pictured/shot';
 
 test('the longest navigation is one column that fits 1366 by 680', async ({ page, url }) => {
   await page.setViewportSize({ width: 1366, height: 680 });
-  await page.goto(url + A);
+  await page.goto(`${url}${A}/streams`);
   const nav = page.getByRole('navigation', { name: 'Account' });
   await expect(nav.getByRole('link', { name: 'Get started' })).toBeVisible();
   await expect(nav.locator('.nav-foot')).toBeInViewport({ ratio: 1 });

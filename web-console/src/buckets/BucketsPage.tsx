@@ -4,6 +4,7 @@ import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useCallback, useMemo, useRef, useState } from 'react';
 import { useKvBuckets, useObjectBuckets } from '../api/resources';
 import type { KvBucket, ObjectBucket } from '../api/types';
+import { FindingMark, useWorstWarning } from '../frame/FindingMark';
 import { useDenied } from '../frame/permissions';
 import type { BucketKind } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
@@ -41,22 +42,87 @@ export function ObjectsPage() {
 const nameOf = (bucket: Bucket) => bucket.name;
 
 function BucketMark({ bucket }: { bucket: Bucket }) {
+  const warned = useWorstWarning(({ target }) => target.stream === bucket.stream_name);
   if (leaderless(bucket.cluster)) return <StateMark state="fault" hidden="No leader" />;
-  return 'sealed' in bucket && bucket.sealed ? <StateMark state="held" hidden="Sealed" /> : <StateMark state="steady" hidden="Works" />;
+  return 'sealed' in bucket && bucket.sealed ? <StateMark state="held" hidden="Sealed" /> : warned ? null : <StateMark state="steady" hidden="Works" />;
 }
 
 function bucketColumns(account: string, kind: BucketKind): Column<Bucket>[] {
-const columns: Column<Bucket>[] = [
-{ id: 'name', header: 'Name', cell: (bucket) => <span className="line"><BucketMark bucket={bucket} /><Link className="resource" to={KINDS[kind].detail} params={{ account, bucket: bucket.name }}>{bucket.name}</Link></span> },
-{ id: 'description', header: 'Description', className: 'from-desk from-1060', cellClassName: 'ink3 aside-cell', cell: ({ description }) => <div className="cut" title={description || undefined}>{description}</div> },
-{ id: 'values', header: 'Values', className: 'num', cell: (bucket) => 'values' in bucket && <Held cluster={bucket.cluster}><span className={bucket.values ? undefined : 'ink3'}>{count(bucket.values)}</span></Held> },
-{ id: 'size', header: 'Size', className: 'num', cell: (bucket) => <><Held cluster={bucket.cluster}><Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} /></Held>{bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}</> },
-{ id: 'history', header: 'History', className: 'num from-desk', cell: (bucket) => 'history' in bucket && bucket.history },
-{ id: 'ttl', header: 'Time to live', className: 'num from-desk', cellClassName: 'ink2', cell: ({ ttl }) => parseDuration(ttl) ? durationShort(ttl) : 'no limit' },
-{ id: 'storage', header: 'Storage', className: 'from-desk', cellClassName: 'ink2', cell: ({ storage }) => storage },
-{ id: 'replicas', header: 'Replicas', className: 'from-desk', cell: (bucket) => <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} /> },
-];
-return columns.filter(({ id }) => kind === 'kv' || (id !== 'values' && id !== 'history'));
+  const columns: Column<Bucket>[] = [
+    {
+      id: 'name',
+      header: 'Name',
+      cell: (bucket) => (
+        <span className="line wrap">
+          <BucketMark bucket={bucket} />
+          <Link className="resource" to={KINDS[kind].detail} params={{ account, bucket: bucket.name }}>
+            {bucket.name}
+          </Link>
+          <FindingMark about={({ target }) => target.stream === bucket.stream_name} />
+        </span>
+      ),
+    },
+    {
+      id: 'description',
+      header: 'Description',
+      className: 'from-desk from-1060',
+      cellClassName: 'ink3 aside-cell',
+      cell: ({ description }) => (
+        <div className="cut" title={description || undefined}>
+          {description}
+        </div>
+      ),
+    },
+    {
+      id: 'values',
+      header: 'Values',
+      className: 'num',
+      cell: (bucket) =>
+        'values' in bucket && (
+          <Held cluster={bucket.cluster}>
+            <span className={bucket.values ? undefined : 'ink3'}>{count(bucket.values)}</span>
+          </Held>
+        ),
+    },
+    {
+      id: 'size',
+      header: 'Size',
+      className: 'num',
+      cell: (bucket) => (
+        <>
+          <Held cluster={bucket.cluster}>
+            <Exact
+              value={bytes(bucket.bytes)}
+              exact={exactBytes(bucket.bytes)}
+              className={bucket.bytes ? '' : 'ink3'}
+            />
+          </Held>
+          {bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}
+        </>
+      ),
+    },
+    {
+      id: 'history',
+      header: 'History',
+      className: 'num from-desk',
+      cell: (bucket) => 'history' in bucket && bucket.history,
+    },
+    {
+      id: 'ttl',
+      header: 'Time to live',
+      className: 'num from-desk',
+      cellClassName: 'ink2',
+      cell: ({ ttl }) => (parseDuration(ttl) ? durationShort(ttl) : 'no limit'),
+    },
+    { id: 'storage', header: 'Storage', className: 'from-desk', cellClassName: 'ink2', cell: ({ storage }) => storage },
+    {
+      id: 'replicas',
+      header: 'Replicas',
+      className: 'from-desk',
+      cell: (bucket) => <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} />,
+    },
+  ];
+  return columns.filter(({ id }) => kind === 'kv' || (id !== 'values' && id !== 'history'));
 }
 
 function Buckets({ account, kind, query }: { account: string; kind: BucketKind; query: UseQueryResult<Bucket[]> }) {

@@ -5,12 +5,14 @@ import { LIMITS, roomUnder } from '../settings/limits-model';
 import { LevelRow } from '../ui/LevelRow';
 
 /** The account's limits, the fullest first. File storage is left to the tank. */
-export function Limits({ account }: { account: Account }) {
+export function Limits({ account, hasTank }: { account: Account; hasTank: boolean }) {
   if (!account.usage)
     return <p className="small ink3">Usage is unknown while the broker or a region is unreachable.</p>;
-  const rows = LIMITS.filter(({ field }) => field !== 'js.storage_bytes').flatMap((row) => {
+  const rows = LIMITS.filter(({ field }) => !hasTank || field !== 'js.storage_bytes').flatMap((row) => {
     const room = roomUnder(account, row.field);
-    return room && (row.field !== 'archive_bytes' || room.used) ? [{ ...row, room, level: levelOf(room) }] : [];
+    return room && (!['archive_bytes', 'js.memory_bytes'].includes(row.field) || room.used || room.reserved)
+      ? [{ ...row, room, level: levelOf(room) }]
+      : [];
   });
   const limited = rows.filter(({ room }) => room.limit >= 0).sort((a, b) => b.level.percent - a.level.percent);
   const free = rows

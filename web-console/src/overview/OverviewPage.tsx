@@ -38,6 +38,7 @@ export function OverviewPage() {
   const data = account.data;
   const changes = audit.data?.pages[0]?.data.slice(0, 6) ?? [];
   const sync = data?.sync;
+  const hasTank = overview !== undefined && overview.totals.without_leader < overview.sample.streams;
   usePromptCheck(id, overview);
 
   return (
@@ -82,7 +83,7 @@ export function OverviewPage() {
       {overview ? (
         overview.sample.streams > 0 ? (
           <div style={{ paddingBottom: 22 }}>
-            {overview.totals.without_leader < overview.sample.streams ? <AccountGauge id={id} account={data} overview={overview} /> : null}
+            {hasTank ? <AccountGauge id={id} account={data} overview={overview} /> : null}
           </div>
         ) : (
           <Empty title="No stream yet">
@@ -116,7 +117,7 @@ export function OverviewPage() {
         </div>
         <div>
           {mayBill && hasBilling ? <ThisMonth org={here.org} /> : null}
-          <Section title="Other limits">{data ? <Limits account={data} /> : null}</Section>
+          <Section title="Limits">{data ? <Limits account={data} hasTank={hasTank} /> : null}</Section>
           <BusiestSubjects id={id} streams={overview?.busiest_streams ?? []} />
           <RecentRefusals accountId={id} />
         </div>

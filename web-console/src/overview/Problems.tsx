@@ -16,10 +16,10 @@ const MOST = 6;
 const objectOf = ({ kind, target }: Finding) =>
   target.id ?? (target.stream ? `${target.type} ${target.stream} ${target.name}` : kind);
 
-/** The worst finding of each object that the banner does not name. Of advice, only a waiting backlog needs a look. */
+/** The worst finding of each object that the banner does not name. Advice on settings is left out. */
 function belowBanner(findings: Finding[]): Finding[] {
   return findings
-    .filter(({ severity, kind }) => severity !== 'info' || kind === 'consumer_behind')
+    .filter(({ severity, kind }) => severity !== 'info' || kind === 'consumer_behind' || kind === 'unrouted_messages')
     .filter((finding, at, all) => all.findIndex((other) => objectOf(other) === objectOf(finding)) === at)
     .slice(findings[0]?.severity === 'critical' ? 1 : 0);
 }

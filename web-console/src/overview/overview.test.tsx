@@ -39,3 +39,12 @@ it('leads to a page that has the finding and its fix', async () => {
   await user.click(screen.getByText('Fix'));
   await screen.findByText('Raise ack_wait to 2 min');
 });
+
+it('marks the bucket of a finding in its list', async () => {
+  const { api } = renderApp(`/accounts/${IDS.account}/kv`, freightState());
+  const target = { type: 'kv_bucket', name: 'settings', stream: 'KV_settings', id: null };
+  api.amend('GET', /findings$/, { data: [{ ...FINDING, target }] });
+  const row = (await screen.findByText(FINDING.title)).closest('tr');
+  expect(row?.textContent).toContain(target.name);
+  expect(row?.textContent).not.toContain('Works');
+});
