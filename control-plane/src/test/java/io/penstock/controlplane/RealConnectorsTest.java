@@ -15,6 +15,7 @@ import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.Grant;
 import io.penstock.connectorapi.TestRequest;
 import io.penstock.connectorapi.TestResult;
+import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
@@ -263,6 +264,42 @@ class RealConnectorsTest extends ApiTest {
         String copies = tenant.accountPath() + "/streams/D/consumers";
         succeeded(tenant.api().post(copies, Map.of("name", name)));
         succeeded(tenant.api().delete(copies + "/" + name, "If-Match", "*"));
+    }
+
+    @Test
+    void aRestoredStreamKeepsOnlyThePrivateConsumersOfItsOwnReaders() throws Exception {
+        ApiClient api = tenant.api();
+        String streams = tenant.accountPath() + "/streams";
+        succeeded(api.post(streams, Map.of("name", "I", "retention", "interest")));
+        Map<String, Object> body = new HashMap<>(ConnectorsTest.webhook());
+        body.putAll(Map.of("stream", "I", "filter_subjects", List.of()));
+        String consumer = ConnectorNames.consumer(create(body).id());
+        try (RealClient client = RealClient.of(tenant)) {
+            client.ask("I", "unsent");
+        }
+        succeeded(api.post(streams + "/I/consumers", Map.of("name", "own", "deliver_policy", "new")));
+        succeeded(api.post(streams, Map.of("name", "MIRROR", "mirror", Map.of("name", "I"))));
+        RealClient.until(api, streams + "/MIRROR", "state.messages", "1");
+        String snapshot = api.post(tenant.accountPath() + "/snapshots", Map.of("stream", "I"))
+                .header("Location")
+                .replaceAll(".*/v1/", "/v1/");
+        assertThat(RealClient.until(api, snapshot, "state", "ready").text("consumers"))
+                .isEqualTo("3");
+        succeeded(api.delete(streams + "/MIRROR?permanent=true", "If-Match", "*"));
+
+        succeeded(api.post(snapshot + "/actions/restore", Map.of("name", "COPY")));
+        RealClient.until(api, snapshot, "restore.state", "done");
+        assertThat(api.get(streams + "/COPY/consumers").body().path("data"))
+                .extracting(one -> one.path("name").asText())
+                .containsExactly("own");
+        assertThat(api.get(streams + "/COPY").text("state.messages")).isEqualTo("1");
+
+        succeeded(api.delete(streams + "/I?permanent=true", "If-Match", "*"));
+        succeeded(api.post(snapshot + "/actions/restore", Map.of("name", "I")));
+        RealClient.until(api, snapshot, "restore.state", "done");
+        assertThat(api.get(streams + "/I/consumers/" + consumer).text("num_pending"))
+                .isEqualTo("1");
+        assertThat(api.get(streams + "/I/consumers").body().path("data")).hasSize(3);
     }
 
     @Test

@@ -19,7 +19,7 @@ public class TestingSnapshotStorage implements SnapshotStorage {
     }
 
     @Override
-    public void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress) {}
+    public void restore(Place place, ObjectNode config, Readers readers, Secrets secrets, LongConsumer progress) {}
 
     @Override
     public Archive open(Place place, Secrets secrets) {

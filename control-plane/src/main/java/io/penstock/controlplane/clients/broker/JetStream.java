@@ -72,6 +72,11 @@ public class JetStream {
         return parse(broker.request(accountId, prefix + api, payload));
     }
 
+    public JsonNode call(String accountId, String api, JsonNode body, Map<String, String> headers) {
+        byte[] payload = body.toString().getBytes(StandardCharsets.UTF_8);
+        return parse(broker.request(accountId, prefix + api, headers, payload));
+    }
+
     /**
      * As {@link #call}, for what has the same outcome when it is done twice, such as a change to a given configuration. When the
      * answer does not come (a leader is being chosen, the node is gone), it may have been done or not, so it is asked for again.

@@ -12,6 +12,9 @@ public record StreamInfo(JsonNode json) {
     /** Stands for a stream that does not exist. */
     public static final StreamInfo NONE = new StreamInfo(MissingNode.getInstance());
 
+    /** In the metadata of a restored stream: the snapshot's id. */
+    public static final String RESTORED_FROM = "penstock.restored_from";
+
     public JsonNode created() {
         return json.path("created");
     }

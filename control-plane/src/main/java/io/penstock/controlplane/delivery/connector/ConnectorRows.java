@@ -82,6 +82,14 @@ public class ConnectorRows {
                 .isPresent();
     }
 
+    /** The ids of a stream's connectors. */
+    public List<String> idsOf(Scope scope, String account, String stream) {
+        return list(scope, account).stream()
+                .filter(row -> row.stream().equals(stream))
+                .map(ConnectorRow::id)
+                .toList();
+    }
+
     List<ConnectorRow> list(Scope scope, String account) {
         return sql.list(
                 ConnectorRow.SELECT + "where c.org_id = ? and c.account_id = ? order by c.id",

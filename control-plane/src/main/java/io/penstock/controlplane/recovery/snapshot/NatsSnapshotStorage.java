@@ -190,11 +190,11 @@ class NatsSnapshotStorage implements SnapshotStorage {
     }
 
     @Override
-    public void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress) {
+    public void restore(Place place, ObjectNode config, Readers readers, Secrets secrets, LongConsumer progress) {
         String name = config.path("name").asText();
         boolean done = JetStream.ifThere(() -> jetStream.stream(place.account(), name))
                 .filter(info -> place.snapshot()
-                        .equals(info.metadata().path(RestoreForm.ORIGIN_KEY).asText()))
+                        .equals(info.metadata().path(StreamInfo.RESTORED_FROM).asText()))
                 .isPresent();
         if (done) {
             return;
@@ -202,10 +202,12 @@ class NatsSnapshotStorage implements SnapshotStorage {
         Archive archive = open(place, secrets);
         ObjectNode request = json.createObjectNode().set("config", config);
         request.putObject("state");
+        Map<String, String> headers =
+                Map.of("Penstock-Readers", json.valueToTree(readers).toString());
         broker.release(place.account());
         broker.withConnection(place.account(), connection -> {
             String subject = api(place)
-                    .call(place.account(), "STREAM.RESTORE." + name, request)
+                    .call(place.account(), "STREAM.RESTORE." + name, request, headers)
                     .path("deliver_subject")
                     .asText();
             // A damaged archive fails here. Without the last, empty chunk the node drops what it got.

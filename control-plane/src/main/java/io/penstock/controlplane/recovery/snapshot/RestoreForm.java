@@ -4,6 +4,7 @@ import static io.penstock.support.problem.ProblemException.invalid;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
@@ -12,9 +13,6 @@ import java.util.List;
 
 /** The configuration of a stream that is made from a snapshot. Pure. */
 final class RestoreForm {
-    /** In the metadata of a restored stream: the snapshot's id. */
-    static final String ORIGIN_KEY = "penstock.restored_from";
-
     /** What would take messages in, send them out, remove them or reserve storage. */
     private static final List<String> ACTIVE = List.of(
             "subjects",
@@ -83,7 +81,7 @@ final class RestoreForm {
         if (form.maxBytes() != null) {
             config.put("max_bytes", form.maxBytes());
         }
-        ObjectNode metadata = config.withObjectProperty("metadata").put(ORIGIN_KEY, snapshot);
+        ObjectNode metadata = config.withObjectProperty("metadata").put(StreamInfo.RESTORED_FROM, snapshot);
         metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
         metadata.remove(FailoverMetadata.INTERNAL).remove(FailoverMetadata.ENABLED);
         return config;

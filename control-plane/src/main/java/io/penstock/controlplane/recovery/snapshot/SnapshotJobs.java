@@ -1,6 +1,8 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
@@ -53,6 +55,7 @@ class SnapshotJobs implements DueHandler {
     private final Tenancy tenancy;
     private final SnapshotRows rows;
     private final SnapshotStorage storage;
+    private final ConnectorRows connectors;
     private final ScheduledRuns runs;
     private final DueTasks tasks;
     private final Audit audit;
@@ -68,6 +71,7 @@ class SnapshotJobs implements DueHandler {
             Tenancy tenancy,
             SnapshotRows rows,
             SnapshotStorage storage,
+            ConnectorRows connectors,
             ScheduledRuns runs,
             DueTasks tasks,
             Audit audit,
@@ -76,6 +80,7 @@ class SnapshotJobs implements DueHandler {
         this.tenancy = tenancy;
         this.rows = rows;
         this.storage = storage;
+        this.connectors = connectors;
         this.runs = runs;
         this.tasks = tasks;
         this.audit = audit;
@@ -241,8 +246,12 @@ class SnapshotJobs implements DueHandler {
 
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
         ObjectNode config = SnapshotEntity.parse(job.restoreConfig);
-        storage.restore(job.place(), config, job.secrets(), progress::set);
-        opened.fire(new StreamOpened(job.accountId, config.path("name").asText(), true));
+        String name = config.path("name").asText();
+        SnapshotStorage.Readers readers = new SnapshotStorage.Readers(
+                tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)),
+                name.equals(job.stream) || name.equals(FailoverMetadata.firstName(SnapshotEntity.parse(job.config))));
+        storage.restore(job.place(), config, readers, job.secrets(), progress::set);
+        opened.fire(new StreamOpened(job.accountId, name, true));
         return (_, row) -> {
             row.state = State.READY;
             row.restoredBytes = row.storedBytes;

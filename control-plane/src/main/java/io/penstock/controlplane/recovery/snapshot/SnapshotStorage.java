@@ -2,6 +2,7 @@ package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -18,6 +19,14 @@ public interface SnapshotStorage {
      * What a snapshot holds.
      */
     record Taken(JsonNode config, long messages, long consumers, long streamBytes, long storedBytes, Secrets secrets) {}
+
+    /**
+     * Whose private consumers a restored stream keeps.
+     *
+     * @param connectors their ids
+     * @param copies the mirrors and sources of the snapshot's stream
+     */
+    record Readers(List<String> connectors, boolean copies) {}
 
     /**
      * What reads a stored archive, in hex.
@@ -39,7 +48,7 @@ public interface SnapshotStorage {
      *
      * @param progress hears how many bytes are sent
      */
-    void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress);
+    void restore(Place place, ObjectNode config, Readers readers, Secrets secrets, LongConsumer progress);
 
     /** A stored archive. */
     interface Archive {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
@@ -27,7 +28,7 @@ class RestoreFieldsTest {
     private static String outcome(ObjectNode taken, String field, String name, boolean keepSettings) {
         ObjectNode config = RestoreForm.config(
                 "snapshot", taken, new SnapshotResource.SnapshotRestoreRequest(name, null, keepSettings, null));
-        config.withObjectProperty("metadata").remove(RestoreForm.ORIGIN_KEY);
+        config.withObjectProperty("metadata").remove(StreamInfo.RESTORED_FROM);
         return taken.get(field).equals(config.get(field)) ? "kept" : "-";
     }
 }

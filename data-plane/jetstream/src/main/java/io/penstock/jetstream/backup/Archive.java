@@ -19,7 +19,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** An archive that lies somewhere: verified as a whole before anything of it is used. */
 final class Archive {
@@ -84,9 +85,14 @@ final class Archive {
      * Reads all of it and verifies it.
      *
      * @param into hears of consumers, and of each message's headers
-     * @param rules what a consumer's configuration must obey
+     * @param rules checks a consumer, and is empty for one that is left out
      */
-    void verify(StreamConfig config, RestoredStream into, UnaryOperator<ConsumerConfig> rules, int limit, Size size)
+    void verify(
+            StreamConfig config,
+            RestoredStream into,
+            Function<ConsumerConfig, Optional<ConsumerConfig>> rules,
+            int limit,
+            Size size)
             throws IOException, InterruptedException {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
@@ -228,11 +234,15 @@ final class Archive {
         }
     }
 
-    private void consumer(ConsumerEntry entry, RestoredStream into, UnaryOperator<ConsumerConfig> rules, int limit)
+    private void consumer(
+            ConsumerEntry entry,
+            RestoredStream into,
+            Function<ConsumerConfig, Optional<ConsumerConfig>> rules,
+            int limit)
             throws ArchiveException {
         try {
-            ConsumerConfig config = rules.apply(entry.config());
-            into.consumer(entry.name(), config, entry.progress(), lastSequence, limit);
+            rules.apply(entry.config())
+                    .ifPresent(config -> into.consumer(entry.name(), config, entry.progress(), lastSequence, limit));
         } catch (JsException | IllegalArgumentException e) {
             throw new ArchiveException("consumer " + entry.name() + ": " + e.getMessage());
         }

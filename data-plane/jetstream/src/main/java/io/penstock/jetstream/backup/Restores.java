@@ -21,9 +21,10 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +43,13 @@ public final class Restores {
     /**
      * What holds for one restore.
      *
-     * @param rules what consumers must obey; called on another thread
+     * @param rules checks a consumer, and is empty for one that is left out; called on another thread
      * @param consumers most consumers, 0 for any number
      * @param mostBytes most bytes of the archive, -1 for any number
      * @param spills whether the stream archives, so that the backup may be larger than the disk
      */
-    public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills) {}
+    public record Terms(
+            Function<ConsumerConfig, Optional<ConsumerConfig>> rules, int consumers, long mostBytes, boolean spills) {}
 
     /**
      * A request for a restore.
@@ -160,7 +162,8 @@ public final class Restores {
         StreamConfig config = target.config();
         boolean spills =
                 group.options().archive() != null && ArchivePolicy.of(config).enabled();
-        Terms terms = new Terms(consumer -> consumer.toBuilder().numReplicas(0).build(), 0, -1, spills);
+        Terms terms = new Terms(
+                consumer -> Optional.of(consumer.toBuilder().numReplicas(0).build()), 0, -1, spills);
         CompletableFuture<Void> done = new CompletableFuture<>();
         RestoreRun.Ending ending = (info, error) -> {
             sessions.leave(account);

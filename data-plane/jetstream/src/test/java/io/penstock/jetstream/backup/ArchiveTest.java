@@ -26,6 +26,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -147,7 +148,7 @@ class ArchiveTest {
         Files.write(file, bytes);
         Archive archive = new Archive(() -> Files.newInputStream(file), TarSnapshot.Terms.of(-1, 0), limits);
         RestoredStream rest = new RestoredStream("A", config, NOW);
-        archive.verify(config, rest, UnaryOperator.identity(), 0, (s, h, p) -> s + h + p);
+        archive.verify(config, rest, Optional::of, 0, (s, h, p) -> s + h + p);
         List<StoredMessage> messages = new ArrayList<>();
         archive.messages(m ->
                 messages.add(new StoredMessage(m.sequence(), m.timestampNanos(), m.name(), new byte[0], m.body())));

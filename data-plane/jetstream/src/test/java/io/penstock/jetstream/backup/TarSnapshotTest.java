@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
@@ -122,7 +122,7 @@ class TarSnapshotTest {
     private List<Long> restore(byte[] tar) throws IOException, InterruptedException {
         byte[] bytes = framed(tar);
         Archive archive = new Archive(() -> new ByteArrayInputStream(bytes), terms, new StateLimits(1L << 30));
-        archive.verify(CONFIG, new RestoredStream("A", CONFIG, 2000), UnaryOperator.identity(), 0, (s, h, p) -> p);
+        archive.verify(CONFIG, new RestoredStream("A", CONFIG, 2000), Optional::of, 0, (s, h, p) -> p);
         List<Long> sequences = new ArrayList<>();
         archive.messages(message -> sequences.add(message.sequence()));
         return sequences;

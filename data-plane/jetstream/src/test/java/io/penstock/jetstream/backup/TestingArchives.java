@@ -6,7 +6,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
 
 /** Reads backups as {@link RestoreRun} does, whose thread cannot work with loops in virtual time. */
 public final class TestingArchives {
@@ -22,7 +22,7 @@ public final class TestingArchives {
         Archive archive = new Archive(
                 () -> new ByteArrayInputStream(backup), TarSnapshot.Terms.of(-1, 0), new StateLimits(1 << 30));
         RestoredStream rest = new RestoredStream("A", config, now);
-        archive.verify(config, rest, UnaryOperator.identity(), 0, (_, _, payload) -> payload);
+        archive.verify(config, rest, Optional::of, 0, (_, _, payload) -> payload);
         archive.messages(m -> RestoredStream.addMessage(
                 messages, m.sequence(), m.timestampNanos(), m.name(), m.body(), m.headersLength()));
         return archive.end(rest, config);

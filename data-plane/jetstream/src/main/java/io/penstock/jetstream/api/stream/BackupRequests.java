@@ -40,6 +40,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -140,13 +141,14 @@ public final class BackupRequests {
         }
     }
 
-    private Restores.Terms terms(ApiCall call, StreamConfig config, GroupContext group) {
+    private Restores.Terms terms(ApiCall call, StreamConfig config, GroupContext group) throws InvalidJsonException {
         boolean consumerFeatures = group.supports(ClusterFeature.CONSUMER_FEATURES);
         HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
+        RestoredReaders readers = RestoredReaders.of(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
@@ -162,6 +164,10 @@ public final class BackupRequests {
         boolean spills = options.archive() != null && ArchivePolicy.of(config).enabled();
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
-        return new Restores.Terms(check, limit, unlimited ? -1 : most + archived + SLACK, spills);
+        return new Restores.Terms(
+                given -> Optional.of(given).filter(readers::keeps).map(check),
+                limit,
+                unlimited ? -1 : most + archived + SLACK,
+                spills);
     }
 }

@@ -1,0 +1,39 @@
+package io.penstock.jetstream.api.stream;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.broker.account.ConnectorSubjects;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Who will read a restored stream, as the control plane says in a header of the request. The private consumers of other
+ * readers are left out. Deleting them afterwards would remove an interest stream's messages.
+ *
+ * @param connectors the ids of the stream's connectors; null when they are unknown
+ * @param copies whether the mirrors and sources of the snapshot's stream will read it
+ */
+record RestoredReaders(
+        @JsonProperty("connectors") List<String> connectors,
+        @JsonProperty("copies") boolean copies) {
+    private static final String HEADER = "Penstock-Readers";
+
+    static RestoredReaders of(ApiCall call) throws InvalidJsonException {
+        String header = call.management() && call.headers().length > 0 ? Headers.value(call.headers(), HEADER) : null;
+        return header == null
+                ? new RestoredReaders(null, true)
+                : JetStreamJson.read(header.getBytes(StandardCharsets.UTF_8), RestoredReaders.class, false);
+    }
+
+    boolean keeps(ConsumerConfig consumer) {
+        String name = consumer.durableName();
+        if (ConnectorSubjects.isConsumer(name)) {
+            return connectors == null || connectors.stream().anyMatch(name::contains);
+        }
+        return copies || !consumer.sourcing();
+    }
+}
