@@ -153,7 +153,7 @@ export const DATA: readonly Shot[] = [
   } },
   { name: 'consumer-paused', path: `${A}/streams/ORDERS/consumers/nightly-export` },
   { name: 'consumer-missing', path: `${A}/streams/ORDERS/consumers/nobody` },
-  { name: 'consumer-reset', path: `${A}/streams/ORDERS/consumers/billing-worker`, act: (page) => fromMenu(page, 'Move position') },
+  { name: 'consumer-reset', path: `${A}/streams/ORDERS/consumers/billing-worker?move=hour` },
   { name: 'consumer-delete', path: `${A}/streams/ORDERS/consumers/billing-worker`, act: (page) => fromMenu(page, 'Delete consumer') },
   { name: 'kv-edit', path: `${A}/kv/settings/edit`, act: (page) => page.getByLabel('History per key').fill('20') },
   { name: 'kv-bucket-empty', path: `${A}/kv/fresh`, before: (api) => api.state.access.kv.set('fresh', makeKv('fresh', {}, {}, Date.now())) },

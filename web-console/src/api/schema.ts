@@ -2414,7 +2414,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Move a consumer to another position */
+        /**
+         * Move a consumer to another position
+         * @description Give one of `seq`, `time` and `to`, or none for the first unacknowledged message. A dry run answers with `move` and `impact`.
+         */
         post: operations["resetConsumer"];
         delete?: never;
         options?: never;
@@ -6833,6 +6836,26 @@ export interface components {
             /** Format: int64 */
             max_ack_pending?: number;
         };
+        /** @description What moving a consumer would do. Only stored messages that match its filters count. */
+        ConsumerMove: {
+            /**
+             * Format: uint64
+             * @description Where it would go on. Send this as `seq` to make exactly this move.
+             */
+            seq: string;
+            /**
+             * Format: uint64
+             * @description Messages that it has passed and would get, including any that its deliver policy or an earlier move left out.
+             */
+            repeated: string;
+            /**
+             * Format: uint64
+             * @description Undelivered and unacknowledged messages that it would no longer get.
+             */
+            skipped: string;
+            /** @description False when the counts are estimates. */
+            exact: boolean;
+        };
         /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
         ConsumerName: string;
         ConsumerPage: {
@@ -7318,6 +7341,7 @@ export interface components {
              */
             restorable_until: string | null;
             impact?: components["schemas"]["UpdateImpact"];
+            move?: components["schemas"]["ConsumerMove"];
         };
         /**
          * @description Same as the ETag header; send it as If-Match.
@@ -10241,9 +10265,19 @@ export interface components {
         ResetRequest: {
             /**
              * Format: uint64
-             * @description Next stream sequence; without it the first one not acknowledged.
+             * @description The next stream sequence.
              */
             seq?: string;
+            /**
+             * Format: date-time
+             * @description Goes on at the first message stored at or after this time, or else at the end.
+             */
+            time?: string;
+            /**
+             * @description `start` is the oldest stored message, and `end` the next new one.
+             * @enum {string}
+             */
+            to?: "start" | "end";
         };
         ResponsePermission: {
             /**

@@ -1,6 +1,6 @@
 import { Menu } from '@mantine/core';
-import { IconArrowBarToRight, IconPencil, IconPlayerPause, IconPlayerPlay, IconTrash } from '@tabler/icons-react';
-import { Link, useNavigate, useParams } from '@tanstack/react-router';
+import { IconHistory, IconPencil, IconPlayerPause, IconPlayerPlay, IconTrash } from '@tabler/icons-react';
+import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import { ObjectFindings } from '../frame/ObjectFindings';
 import { useQuery } from '../api/use-query';
@@ -14,10 +14,9 @@ import { Charts } from '../history/Charts';
 import { consumerCharts } from '../history/specs';
 import { ackWindow } from '../lib/account-words';
 import { configValue } from '../lib/config-words';
-import { durationShort } from '../lib/duration';
 import { big, count, exactTime, lastTime, plural, rate } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
-import { atAckLimit, STALL_FINDINGS } from './consumer-stall';
+import { STALL_FINDINGS } from './consumer-stall';
 import { lagTime } from '../lib/lag';
 import { filtersOf } from '../lib/stream-words';
 import { timeline } from './timeline';
@@ -44,7 +43,8 @@ import { PauseDialog, resume } from './PauseDialog';
 import { PendingSection } from './PendingSection';
 import { PinsSection } from './PinsSection';
 import { StallNote } from './StallNote';
-import { ResetDialog } from './ResetDialog';
+import { MoveDialog } from './MoveDialog';
+import type { Move } from './move-search';
 import { ManagedFields } from '../streams/ManagedFields';
 import { natsCommand } from '../lib/shell';
 import { removalFigures, removalOf } from '../lib/removal';
@@ -121,13 +121,6 @@ function useDeleteImpact(account: string, consumer: Consumer, asked: boolean) {
   return { ...(query.data?.affected ?? consumer), removal: query.data ? removalOf(query.data) : null };
 }
 
-/** The broker's own count, which starts again under a new leader. Sequences would also count what a filter skips. */
-function acknowledged({ status, ack_policy: policy, created_at: created }: Consumer): string {
-  if (!status?.counted_since || policy !== 'explicit') return 'done';
-  const whole = Date.parse(status.counted_since) <= Date.parse(created);
-  return `${whole ? '' : 'at least '}${count(status.acks)} acknowledged`;
-}
-
 interface Props {
   account: string;
   consumer: Consumer;
@@ -142,13 +135,14 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const refresh = useRefresh();
   const { zone } = usePrefs();
   const now = useNow(2_000);
-  const [dialog, setDialog] = useState<'pause' | 'reset' | 'delete' | null>(null);
+  const [dialog, setDialog] = useState<'pause' | 'delete' | null>(null);
+  const { move } = useSearch({ from: '/accounts/$account/streams/$stream/consumers/$consumer/' });
+  const setMove = (next?: Move) => void navigate({ to: '.', search: { move: next }, replace: true, resetScroll: false });
   const no = useDenied('consumers:write');
   const owner = useOwner(consumer);
   const health = owner ? null : consumer.health;
   const most = ackWindow(consumer.max_ack_pending ?? -1, useAccount(account).data, stream.num_replicas ?? 1);
   const charts = useMemo(() => consumerCharts({ ...consumer, max_ack_pending: most }), [consumer, most]);
-  const limit = atAckLimit({ ...consumer, max_ack_pending: most });
   const key = `${stream.name}/${consumer.name}`;
   const rates = useRates(
     `consumer/${account}`,
@@ -183,15 +177,9 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         facts={
           <>
             <span>
-              {consumer.type === 'pull' ? 'Pull' : 'Push'}, {consumer.ack_policy === 'none' ? 'no ack' : `${consumer.ack_policy} ack`}, {consumer.durable_name ? 'durable' : 'ephemeral'}
+              {consumer.type === 'pull' ? 'Pull' : 'Push'}, {consumer.durable_name ? 'durable' : 'ephemeral'}
             </span>
             {filters.length ? <SubjectList subjects={filters} most={3} /> : <span>all subjects</span>}
-            {consumer.ack_policy === 'none' ? null : (
-              <span>
-                Ack wait {durationShort(consumer.ack_wait)}
-                {consumer.max_deliver && consumer.max_deliver > 0 ? `, at most ${count(consumer.max_deliver)} deliveries` : ''}
-              </span>
-            )}
             {consumer.description ? <span>{consumer.description}</span> : null}
           </>
         }
@@ -213,11 +201,12 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                 Pause
               </Button>
             )}
-            <MoreActions what="move position, delete" blocked={no}>
-              <Menu.Item data-autofocus onClick={() => setDialog('reset')} leftSection={<IconArrowBarToRight size={16} stroke={1.6} aria-hidden="true" />}>
-                Move position
-              </Menu.Item>
-              <Menu.Item className="menu-item danger" onClick={() => setDialog('delete')} leftSection={<IconTrash size={16} stroke={1.6} aria-hidden="true" />}>
+            <Button blocked={no} onClick={() => setMove('hour')}>
+              <IconHistory size={15} stroke={1.6} aria-hidden="true" />
+              Replay or skip
+            </Button>
+            <MoreActions what="delete" blocked={no}>
+              <Menu.Item data-autofocus className="menu-item danger" onClick={() => setDialog('delete')} leftSection={<IconTrash size={16} stroke={1.6} aria-hidden="true" />}>
                 Delete consumer
               </Menu.Item>
             </MoreActions>
@@ -254,11 +243,10 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         ) : (
           <SeqTimeline
             line={line}
-            acknowledged={acknowledged(consumer)}
             pending={consumer.num_pending}
             ackPending={consumer.num_ack_pending}
             redelivered={consumer.num_redelivered}
-            atLimit={limit}
+            most={consumer.ack_policy === 'none' ? null : most}
             endNote={inflow ? `, moving ${rate(inflow)}` : ''}
           />
         )}
@@ -282,21 +270,6 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                     <td className="num ink3">{consumer.ack_floor.last_active ? lastTime(consumer.ack_floor.last_active, now) : 'never'}</td>
                   </tr>
                 )}
-                <tr>
-                  <td className="ink2">Not yet delivered</td>
-                  <td className="num bold">{count(consumer.num_pending)}</td>
-                  <td className="num ink3">messages</td>
-                </tr>
-                <tr>
-                  <td className="ink2">Unacknowledged</td>
-                  <td className="num bold">{count(consumer.num_ack_pending)}</td>
-                  <td className="num ink3">{most > 0 ? `of ${count(most)}` : 'no limit'}</td>
-                </tr>
-                <tr>
-                  <td className="ink2">Redelivered and unacknowledged</td>
-                  <td className="num bold">{count(consumer.num_redelivered)}</td>
-                  <td />
-                </tr>
                 {consumer.type === 'pull' ? (
                   <tr>
                     <td className="ink2">Waiting pulls</td>
@@ -341,7 +314,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         )}
       </Section>
       <PauseDialog account={account} consumer={consumer} opened={dialog === 'pause'} onClose={() => setDialog(null)} />
-      <ResetDialog account={account} consumer={consumer} stream={stream} opened={dialog === 'reset'} onClose={() => setDialog(null)} />
+      {move && !consumer.standby ? <MoveDialog key={`${key}/${move}`} consumer={consumer} initial={move} onClose={() => setMove()} /> : null}
       <DangerDialog
         opened={dialog === 'delete'}
         onClose={() => setDialog(null)}

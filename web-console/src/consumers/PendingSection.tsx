@@ -20,17 +20,19 @@ const WAITS_FOR: Record<string, string> = {
 
 export function PendingSection({ consumer }: { consumer: Consumer }) {
   const pending = usePendingMessages(consumer);
+  // The count and the list are two reads, and a quick worker acknowledges between them.
+  const empty =
+    consumer.num_ack_pending > 0
+      ? 'The pending messages changed while this list was read.'
+      : 'No message waits for an acknowledgement.';
   return (
-    <Section
-      title="Pending messages"
-      aside={consumer.num_ack_pending ? `${count(consumer.num_ack_pending)} unacknowledged, oldest first` : null}
-    >
+    <Section title="Pending messages" aside={pending.data?.length ? 'oldest first' : null}>
       <Listing
         query={pending}
         what="pending messages"
         columns={['Sequence', 'Subject', 'Deliveries']}
         rows={2}
-        empty={<p className="ink2">No message waits for an acknowledgement.</p>}
+        empty={<p className="ink2">{empty}</p>}
       >
         {(rows) => (
           <>

@@ -3,13 +3,11 @@ import type { Timeline } from './timeline';
 
 interface Props {
   line: Timeline;
-  /** Words for the part before the ack floor. */
-  acknowledged: string;
   pending: string;
   ackPending: number;
   redelivered: number;
-  /** max_ack_pending when it is reached. */
-  atLimit: boolean;
+  /** The limit of unacknowledged messages: negative for none, null for a consumer without acks. */
+  most: number | null;
   endNote: string;
 }
 
@@ -22,19 +20,25 @@ function textAnchor(x: number): 'start' | 'middle' | 'end' {
 }
 
 /** One pipe from the first kept message to the stream's end, by sequence. */
-export function SeqTimeline({ line, acknowledged, pending, ackPending, redelivered, atLimit, endNote }: Props) {
+export function SeqTimeline({ line, pending, ackPending, redelivered, most, endNote }: Props) {
   const floor = LEFT + line.ackFloorAt * WIDE;
   const delivered = LEFT + line.deliveredAt * WIDE;
   const end = LEFT + WIDE;
   const ticks = Math.min(ackPending, MOST_TICKS, Math.max(0, Math.floor((delivered - floor) / 6)));
-  const label =
-    `Sequence timeline. Acknowledged up to ${count(line.ackFloor)}. ${count(BigInt(ackPending))} unacknowledged, ` +
-    `${count(BigInt(redelivered))} of them redelivered. ${count(pending)} not yet delivered. Stream end ${count(line.lastSeq)}.`;
+  const label = `Sequence timeline. Acknowledged up to ${count(line.ackFloor)}, delivered up to ${count(line.delivered)}. Stream end ${count(line.lastSeq)}.`;
   const near = delivered - floor < 120;
   return (
     <div className="timeline">
+      <p className="ink2" style={{ marginBottom: 10 }}>
+        {most === null ? null : (
+          <>
+            <b>{count(ackPending)}</b> unacknowledged ({redelivered > 0 ? `${count(redelivered)} redelivered, ` : ''}{most > 0 ? `limit ${count(most)}` : 'no limit'}),{' '}
+          </>
+        )}
+        <b>{count(pending)}</b> not yet delivered
+      </p>
       <div className="timeline-wide">
-        <svg viewBox="0 0 1160 158" width="100%" role="img" aria-label={label}>
+        <svg viewBox="0 46 1160 112" width="100%" role="img" aria-label={label}>
           <rect x={LEFT} y="62" width={Math.max(0, floor - LEFT)} height="34" fill="var(--water-level)" />
           <rect x={floor} y="62" width={Math.max(0, delivered - floor)} height="34" fill="var(--watch-tint)" />
           <rect x={delivered} y="62" width={Math.max(0, end - delivered)} height="34" fill="var(--well)" />
@@ -101,27 +105,6 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
               </text>
             </g>
           ) : null}
-          <g fontSize="13">
-            {floor > 150 ? (
-              <text x="0" y="44">
-                {acknowledged}
-              </text>
-            ) : null}
-            {ackPending > 0 && delivered > 190 ? (
-              <text x={delivered - 8} y="44" textAnchor="end">
-                <tspan fontWeight="600" fill="var(--watch)">
-                  {count(BigInt(ackPending))}
-                </tspan>{' '}
-                unacknowledged{atLimit ? ', the limit' : ''}
-                {redelivered > 0 ? `, ${count(BigInt(redelivered))} redelivered` : ''}
-              </text>
-            ) : null}
-            {delivered < 960 ? (
-              <text x={delivered + 10} y="44">
-                <tspan className="strong">{count(pending)}</tspan> not yet delivered
-              </text>
-            ) : null}
-          </g>
         </svg>
       </div>
       <div className="timeline-narrow">
@@ -132,18 +115,9 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
         </div>
         <dl className="pairs" style={{ marginTop: 10 }}>
           <dt>Ack floor</dt>
-          <dd>
-            <span className="mono">{count(line.ackFloor)}</span>, {acknowledged}
-          </dd>
-          <dt>Unacknowledged</dt>
-          <dd>
-            <b>{count(BigInt(ackPending))}</b>
-            {redelivered > 0 ? `, ${count(BigInt(redelivered))} redelivered` : ''}
-          </dd>
-          <dt>Not delivered</dt>
-          <dd>
-            <b>{count(pending)}</b> after <span className="mono">{count(line.delivered)}</span>
-          </dd>
+          <dd className="mono">{count(line.ackFloor)}</dd>
+          <dt>Last delivered</dt>
+          <dd className="mono">{count(line.delivered)}</dd>
           <dt>Stream end</dt>
           <dd>
             <span className="mono">{count(line.lastSeq)}</span>

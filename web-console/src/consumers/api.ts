@@ -1,6 +1,8 @@
-import { api, body } from '../api/client';
+import { api, body, dryBody } from '../api/client';
+import type { components } from '../api/schema';
 import type { Consumer } from '../api/types';
 import { usePages } from '../api/use-pages';
+import { useQuery } from '../api/use-query';
 import { useWrite } from '../api/use-write';
 
 const pathOf = (consumer: Consumer) => ({
@@ -18,6 +20,30 @@ export function usePendingMessages(consumer: Consumer) {
       }),
     ),
   );
+}
+
+export type MoveTarget = components['schemas']['ResetRequest'];
+
+const RESET = '/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/reset';
+
+/** Counted once for each target, so that the figures do not change under the user's click. */
+export function useMovePreview(consumer: Consumer, target: MoveTarget | null) {
+  const path = pathOf(consumer);
+  return useQuery({
+    queryKey: ['move-preview', path, target],
+    enabled: target !== null,
+    gcTime: 0,
+    staleTime: Infinity,
+    queryFn: async () =>
+      dryBody(await api.POST(RESET, { params: { path, query: { dry_run: true } }, body: target ?? {} })),
+  });
+}
+
+export function useMove(consumer: Consumer) {
+  return useWrite({
+    changes: ['consumer', 'consumers', 'pending', 'stream'],
+    send: (target: MoveTarget, header) => api.POST(RESET, { params: { path: pathOf(consumer), header }, body: target }),
+  });
 }
 
 export function useUnpin(consumer: Consumer) {

@@ -14,7 +14,7 @@ export interface Stall {
 export const STALL_FINDINGS = ['consumer_stuck', 'consumer_behind', 'dead_letters_refused'];
 
 /** True when as many messages are unacknowledged as may be. */
-export function atAckLimit(consumer: Consumer): boolean {
+function atAckLimit(consumer: Consumer): boolean {
   const most = consumer.max_ack_pending ?? -1;
   return most > 0 && consumer.num_ack_pending >= most;
 }

@@ -43,7 +43,7 @@ it('shows the account’s limit of pending acks when it is below the declared on
   Object.assign(state.access.account.limits, { jetstream: { max_ack_pending: 700 } });
   consumerOf(state, 'fulfilment').max_ack_pending = 65_536;
   renderApp(`${CONSUMERS}/fulfilment`, state);
-  expect(await screen.findByText('of 700')).toBeTruthy();
+  expect(await screen.findByText(/limit 700/)).toBeTruthy();
 });
 
 it('resumes a paused consumer', async () => {

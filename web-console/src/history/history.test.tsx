@@ -31,5 +31,5 @@ it('counts the acks of a filtered consumer, not the sequences that it passed', a
   if (!consumer) throw new Error('the seed has fulfilment');
   consumer.status = consumerStatus({ acks: '4165', counted_since: consumer.created_at });
   renderApp(`${A}/streams/ORDERS/consumers/fulfilment`, state);
-  expect(await screen.findByText('4,165 acknowledged')).toBeTruthy();
+  expect((await screen.findByText('Acks', { selector: 'dt' })).nextElementSibling?.textContent).toBe('4,165');
 });

@@ -1,4 +1,5 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { moveSearch } from '../consumers/move-search';
 import { nameToSegment, segmentToName } from './route-names';
 import { stream } from './parents';
 
@@ -29,6 +30,7 @@ const consumerEdit = createRoute({
 const consumerDetail = createRoute({
   getParentRoute: () => consumer,
   path: '/',
+  validateSearch: moveSearch,
   component: lazyRouteComponent(() => import('../consumers/ConsumerPage'), 'ConsumerPage'),
 });
 

@@ -68,6 +68,11 @@ export const consumersRoutes = [
     'GET /pending': (call) => page(entryOf(call).pending),
     'POST /actions/pause': (call) => Object.assign(read(call), call.body, { paused: true }),
     'POST /actions/resume': (call) => Object.assign(read(call), { paused: false, pause_until: undefined }),
+    'dry:POST /actions/reset': () => ({
+      ...DRY_RUN,
+      move: { seq: '4100', repeated: '1204', skipped: '0', exact: true },
+    }),
+    'POST /actions/reset': read,
     'POST /actions/unpin': (call) => Object.assign(read(call), { priority_groups_state: [] }),
     'dry:POST /actions/redrive': (call) => ({ ...DRY_RUN, affected: { messages: String(letters(call).length) } }),
     'POST /actions/redrive': redrive,

@@ -166,6 +166,7 @@ DryRun:
     restorable_until: {type: [string, 'null'], format: date-time, description: Until when a deletion could be taken back; null
         when it is final or nothing is deleted.}
     impact: {$ref: '#/components/schemas/UpdateImpact'}
+    move: {$ref: '#/components/schemas/ConsumerMove'}
 
 SourceConsumer:
   type: object

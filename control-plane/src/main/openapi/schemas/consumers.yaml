@@ -121,6 +121,19 @@ ConsumerDeleteDryRun:
     affected: {$ref: '#/components/schemas/ConsumerAffected'}
     impact: {$ref: '#/components/schemas/UpdateImpact'}
 
+ConsumerMove:
+  type: object
+  description: What moving a consumer would do. Only stored messages that match its filters count.
+  required: [seq, repeated, skipped, exact]
+  properties:
+    seq: {type: string, format: uint64, pattern: '^[0-9]{1,20}$', description: Where it would go on. Send this as `seq` to make exactly
+        this move.}
+    repeated: {type: string, format: uint64, pattern: '^[0-9]{1,20}$', description: 'Messages that it has passed and would get,
+        including any that its deliver policy or an earlier move left out.'}
+    skipped: {type: string, format: uint64, pattern: '^[0-9]{1,20}$', description: Undelivered and unacknowledged messages that it
+        would no longer get.}
+    exact: {type: boolean, description: False when the counts are estimates.}
+
 ConsumerAffected:
   type: object
   required: [num_pending, num_ack_pending, num_waiting]

@@ -245,13 +245,8 @@ class RealStreamsTest extends ApiTest {
         ask("S", "x");
         String stream = streams + "/S";
         created(stream + "/consumers", Map.of("name", "new", "deliver_policy", "new"));
-        created(
-                stream + "/consumers",
-                Map.of("name", "time", "deliver_policy", "by_start_time", "opt_start_time", "2200-01-01T00:00:00Z"));
         Map.of(
                         "/actions/purge", Map.of(),
-                        "/consumers/new/actions/reset", Map.of("seq", "1"),
-                        "/consumers/time/actions/reset", Map.of("seq", "1"),
                         "/consumers/new/actions/unpin", Map.of("group", "g"))
                 .forEach((action, body) -> {
                     assertThat(api.post(stream + action + "?dry_run=true", body).code())

@@ -150,10 +150,14 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
                 authorization { timeout: 10 }
                 max_payload: 8MB
                 resolver { type: full, dir: "%s", allow_delete: true }
-                jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB }
+                jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB, archive { dir: "%s" } }
                 %s
                 """.formatted(
-                        nodePort, folder.resolve("jwt"), folder.resolve("js"), mqtt));
+                        nodePort,
+                        folder.resolve("jwt"),
+                        folder.resolve("js"),
+                        Files.createDirectory(folder.resolve("archive")),
+                        mqtt));
         ServerProcess started = ServerProcess.launch(executable(), folder, "-c", file.toString());
         Await.until(
                 PATIENCE, () -> !started.isAlive() || started.logText().contains("Server is ready") ? started : null);

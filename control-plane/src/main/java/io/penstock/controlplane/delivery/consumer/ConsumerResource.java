@@ -58,6 +58,7 @@ public class ConsumerResource {
     private final StreamAccess access;
     private final JetStream jetStream;
     private final Consumers consumers;
+    private final ConsumerMoves moves;
     private final Paging paging;
     private final Commands commands;
 
@@ -67,6 +68,7 @@ public class ConsumerResource {
             StreamAccess access,
             JetStream jetStream,
             Consumers consumers,
+            ConsumerMoves moves,
             Paging paging,
             Commands commands) {
         this.statuses = statuses;
@@ -74,6 +76,7 @@ public class ConsumerResource {
         this.access = access;
         this.jetStream = jetStream;
         this.consumers = consumers;
+        this.moves = moves;
         this.paging = paging;
         this.commands = commands;
     }
@@ -83,12 +86,21 @@ public class ConsumerResource {
     public record PauseRequest(
             @NotNull(message = "a time is needed") Instant pauseUntil) {}
 
-    /** Where to go on; without it at the first message that is not acknowledged. */
+    /** At most one field says where to go on; without any, at the first message that is not acknowledged. */
     @Schema(input = true)
     public record ResetRequest(
-            @Doc(value = "Next stream sequence; without it the first one not acknowledged.", format = "uint64")
+            @Doc(value = "The next stream sequence.", format = "uint64")
             @Pattern(regexp = "\\d{1,20}", message = "a sequence as a string of digits")
-            String seq) {}
+            String seq,
+
+            @Doc("Goes on at the first message stored at or after this time, or else at the end.")
+            Instant time,
+
+            @Doc(
+                    value = "`start` is the oldest stored message, and `end` the next new one.",
+                    values = {"start", "end"})
+            @Pattern(regexp = "start|end", message = "start or end")
+            String to) {}
 
     /** Whose client loses the pin. */
     @Schema(input = true)
@@ -281,6 +293,8 @@ public class ConsumerResource {
     @Endpoint(
             id = "resetConsumer",
             summary = "Move a consumer to another position",
+            description = "Give one of `seq`, `time` and `to`, or none for the first unacknowledged message. "
+                    + "A dry run answers with `move` and `impact`.",
             dryRun = true,
             parameters = "IdemKey")
     @Returns(schema = "Consumer")
@@ -290,7 +304,13 @@ public class ConsumerResource {
             @PathParam("consumer") String consumer,
             Body<ResetRequest> body) {
         ResetRequest form = body.read();
-        return act(account, stream, consumer, body, new Consumers.Action.Reset(form.seq()));
+        MoveTarget target = MoveTarget.of(form.seq(), form.time(), form.to());
+        ConsumerInfo current = consumers.find(account, stream, consumer);
+        consumers.requireNoConnector(account, current);
+        return commands.of(() -> moves.move(account, current, target))
+                .plan(() -> moves.preview(account, current, target))
+                .once(body)
+                .ok();
     }
 
     @POST
@@ -321,7 +341,7 @@ public class ConsumerResource {
         }
         return commands.of(() -> consumers.act(account, stream, consumer, action))
                 .plan(() -> {
-                    consumers.tryAction(account, current, action);
+                    consumers.tryAction(current, action);
                     return DryRun.action(Map.of("messages", current.numPendingText()));
                 })
                 .once(body)

@@ -225,7 +225,7 @@ public class Consumers {
     }
 
     /** Refuses, for a dry run, an action that the broker would refuse. */
-    void tryAction(String account, ConsumerInfo current, Action action) {
+    void tryAction(ConsumerInfo current, Action action) {
         JsonNode config = current.config();
         if (action instanceof Action.Unpin(String group)
                 && config.path("priority_groups")
@@ -234,36 +234,6 @@ public class Consumers {
             throw ProblemException.of(
                     ErrorCode.BROKER_REJECTED, "The broker would refuse: the consumer has no such priority group.");
         }
-        if (action instanceof Action.Reset(String seq)
-                && seq != null
-                && !mayStartAt(account, current, new BigInteger(seq))) {
-            throw ProblemException.of(
-                    ErrorCode.BROKER_REJECTED,
-                    "The broker would refuse: deliver_policy "
-                            + config.path("deliver_policy").asText() + " does not allow a reset to this sequence.");
-        }
-    }
-
-    private boolean mayStartAt(String account, ConsumerInfo consumer, BigInteger seq) {
-        JsonNode config = consumer.config();
-        String stream = consumer.stream();
-        return seq.signum() == 0
-                || switch (config.path("deliver_policy").asText("all")) {
-                    case "all" -> true;
-                    case "by_start_sequence" ->
-                        seq.compareTo(config.path("opt_start_seq").bigIntegerValue()) >= 0;
-                    case "by_start_time" ->
-                        seq.compareTo(BigInteger.valueOf(firstSince(account, stream, config.path("opt_start_time"))))
-                                >= 0;
-                    default -> false;
-                };
-    }
-
-    private long firstSince(String account, String stream, JsonNode time) {
-        return jetStream
-                .message(account, stream, NODES.objectNode().set("start_time", time))
-                .map(message -> message.path("seq").asLong())
-                .orElseGet(() -> jetStream.stream(account, stream).lastSeq() + 1);
     }
 
     void delete(String account, String stream, String consumer, ConsumerInfo current) {

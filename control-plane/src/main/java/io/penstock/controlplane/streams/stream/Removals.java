@@ -102,6 +102,11 @@ public class Removals {
                         : held.messages());
     }
 
+    /** The `impact` of removing so many of a stream's messages. */
+    public static ObjectNode impact(StreamInfo info, long messages, boolean exact) {
+        return impact(info, new Count(messages, exact));
+    }
+
     private static ObjectNode impact(StreamInfo info, Count count) {
         long messages = info.messages();
         long bytes = info.bytes();

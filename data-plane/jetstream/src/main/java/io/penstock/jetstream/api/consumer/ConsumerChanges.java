@@ -534,7 +534,8 @@ public final class ConsumerChanges {
                 : JetStreamJson.readOne(call.body(), Requests.Reset.class);
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerLeader consumer = ConsumerRequests.consumer(stream, name);
-        if (request.seq() > 0) {
+        // The deliver policy binds clients, as in nats-server. The control plane may move any consumer anywhere.
+        if (request.seq() > 0 && !call.management()) {
             checkReset(stream, consumer.config(), request.seq());
         }
         ConsumerConfig config = consumer.config();
