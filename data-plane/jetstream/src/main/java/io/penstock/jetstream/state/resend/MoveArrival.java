@@ -15,17 +15,31 @@ import java.util.Map;
  */
 public final class MoveArrival {
 
-    /** The ordinal is in the log. */
     public enum Step {
         /** A direct publish that the source will not forward went ahead. The hash is 0. */
-        OVERTAKEN,
+        OVERTAKEN(0),
         /** A direct publish went ahead of its forwarded copy. */
-        STORED,
+        STORED(1),
         /** The forwarded copy of such a publish arrived. */
-        MATCHED;
+        MATCHED(2);
+
+        private final int code;
+
+        Step(int code) {
+            this.code = code;
+        }
+
+        static Step of(int code) {
+            for (Step step : values()) {
+                if (step.code == code) {
+                    return step;
+                }
+            }
+            throw new IllegalStateException("unknown step " + code + " of a move: written by a newer version");
+        }
 
         public byte[] encode(long hash) {
-            return new ByteWriter(10).varint(0).u8(ordinal()).int64(hash).toBytes();
+            return new ByteWriter(10).varint(0).u8(code).int64(hash).toBytes();
         }
     }
 
@@ -43,7 +57,7 @@ public final class MoveArrival {
 
     /** @param in after the version */
     public void apply(ByteReader in) {
-        Step step = Step.values()[in.u8()];
+        Step step = Step.of(in.u8());
         overtaken = true;
         switch (step) {
             case OVERTAKEN -> {}
