@@ -10,7 +10,7 @@ import { useHere } from './here';
 import { ACCOUNT_SECTIONS } from './account-pages';
 import { isBillingPage, ORG_PAGES } from './org-pages';
 import { type Destination, OBJECT_TASKS, TASKS } from './palette-tasks';
-import { type Entry, GROUPS, search } from './palette-match';
+import { type Entry, search } from './palette-match';
 import { paletteStore } from './palette-store';
 import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
@@ -129,7 +129,7 @@ function PaletteBody() {
       </div>
       <Spotlight.ActionsList className="palette-results">
         <div role="listbox" id={`${id}-list`} aria-label="Results">
-          {GROUPS.filter((group) => hits.some((hit) => hit.entry.group === group)).map((group) => {
+          {[...new Set(hits.map(({ entry }) => entry.group))].map((group) => {
             const Icon = ICON[group];
             return (
               <div role="group" aria-label={group} key={group}>

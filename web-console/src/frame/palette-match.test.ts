@@ -14,4 +14,8 @@ describe('the palette', () => {
     const found = search([entry('US_ORDERS'), entry('Order test', '', 'Run'), entry('ORDERS')], 'ord').map((hit) => hit.entry.text);
     expect(found).toEqual(['ORDERS', 'US_ORDERS', 'Order test']);
   });
+  it('puts a whole name first, whatever its group, and help last', () => {
+    const found = search([entry('Prod', '', 'Help'), entry('PRODUCTS'), entry('prod', '', 'Accounts')], 'prod');
+    expect(found.map((hit) => hit.entry.group)).toEqual(['Accounts', 'Go to', 'Help']);
+  });
 });

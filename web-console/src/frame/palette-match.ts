@@ -1,4 +1,4 @@
-export const GROUPS = ['Go to', 'Run', 'Accounts', 'Help'] as const;
+const GROUPS = ['Go to', 'Run', 'Accounts', 'Help'] as const;
 
 export interface Entry {
   id: string;
@@ -45,7 +45,7 @@ export function match(entry: Entry, query: string): Match | null {
   return { entry, pieces };
 }
 
-/** Keeps the best matches: whole names, then their starts, then other parts. Groups stay together. */
+/** Keeps the best matches: whole names, then their starts, then other parts. The best match's group comes first. */
 export function search(entries: readonly Entry[], query: string, most = 12): Match[] {
   const found = entries.map((entry) => match(entry, query)).filter((hit) => hit !== null);
   const first = query.trim().toLowerCase();
@@ -55,8 +55,8 @@ export function search(entries: readonly Entry[], query: string, most = 12): Mat
     return !entry.onlyFor || pieces.some(({ hit }) => hit) ? 2 : 3;
   };
   const group = ({ entry }: Match) => GROUPS.indexOf(entry.group);
-  return found
-    .sort((a, b) => rank(a) - rank(b) || group(a) - group(b))
-    .slice(0, most)
-    .sort((a, b) => group(a) - group(b));
+  const best = found.sort((a, b) => rank(a) - rank(b) || group(a) - group(b)).slice(0, most);
+  const leading = best.find(({ entry }) => entry.group !== 'Help')?.entry.group;
+  const place = (hit: Match) => (hit.entry.group === leading ? -1 : group(hit));
+  return best.sort((a, b) => place(a) - place(b));
 }

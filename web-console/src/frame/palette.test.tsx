@@ -37,6 +37,7 @@ it.each([
   ['flags', 'KV bucket', '/kv/flags'],
   ['scale-1', 'scale-1', `/mqtt/devices/${DEVICE.id}`],
   ['replay', 'mailer', '/streams/EMAILS/consumers/mailer?move=hour'],
+  ['replay the last hour', 'mailer', '/streams/EMAILS/consumers/mailer?move=hour'],
   ['create consumer', 'EMAILS', '/streams/EMAILS/consumers/~new'],
 ])('the palette finds "%s"', async (typed, shown, address) => {
   const { router } = start();
