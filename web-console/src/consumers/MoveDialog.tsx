@@ -51,6 +51,8 @@ export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer;
   const moving = useMove(consumer);
   const move = preview.data?.move;
   const removal = preview.data ? removalOf(preview.data) : null;
+  // A consumer that is further behind than the chosen time skips messages, although the user came to replay.
+  const skips = move !== undefined && move.skipped !== '0';
   const figure = (messages: string) => `${move?.exact ? '' : 'about '}${count(messages)}`;
   const field = { value: text, onChange: (typed: string) => setEntry(entry(choice, typed)), error: problemOf(reading) };
 
@@ -81,8 +83,8 @@ export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer;
         </>
       }
       lead="Workers stay connected and go on from the new position."
-      act={removal ? 'Move and delete messages' : 'Move consumer'}
-      danger={removal !== null}
+      act={removal ? 'Move and delete messages' : skips ? 'Move and skip messages' : 'Move consumer'}
+      danger={removal !== null || skips}
       blocked={blocked()}
       call={moving.call}
       onSubmit={submit}
@@ -103,7 +105,7 @@ export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer;
         {move ? (
           <ImpactTable
             rows={[
-              { what: 'Messages repeated', figure: figure(move.repeated) },
+              { what: 'Messages replayed', figure: figure(move.repeated) },
               { what: 'Messages skipped', figure: figure(move.skipped) },
               ...(removal
                 ? [

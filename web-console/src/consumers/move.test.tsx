@@ -17,13 +17,20 @@ it('replays the last hour in two clicks, from the sequence that was counted', as
   const button = await screen.findByRole('button', { name: 'Replay or skip' });
   const before = Date.now();
   await user.click(button);
-  await screen.findByRole('row', { name: 'Messages repeated 1,204' });
+  await screen.findByRole('row', { name: 'Messages replayed 1,204' });
   const hourLater = Date.parse(String(previews[0]?.time)) + 3_600_000;
   expect(hourLater).toBeGreaterThanOrEqual(before);
   expect(hourLater).toBeLessThanOrEqual(Date.now());
   await user.click(screen.getByRole('button', { name: 'Move consumer' }));
   await expect.poll(() => router.state.location.searchStr).toBe('');
   expect(moves).toEqual([{ seq: '4100' }]);
+});
+
+it('says on the button when a replay would skip messages', async () => {
+  const move = { seq: '4100', repeated: '0', skipped: '3000', exact: true };
+  open('?move=hour').api.amend('POST', /reset/, { move });
+  await screen.findByRole('button', { name: 'Move and skip messages' });
+  expect(screen.queryByRole('button', { name: 'Move consumer' })).toBeNull();
 });
 
 it('asks for the name before a move that deletes messages', async () => {
@@ -41,10 +48,10 @@ it('drops the count of a time once its text cannot be read', async () => {
   const { user, previews, moves } = open('?move=time');
   await user.click(await screen.findByLabelText('From'));
   await user.paste(' 2026-11-30 09:00 UTC');
-  await screen.findByText('Messages repeated');
+  await screen.findByText('Messages replayed');
   expect(previews).toEqual([{ time: '2026-11-30T09:00:00Z' }]);
   await user.keyboard('?{Enter}');
-  expect(screen.queryByText('Messages repeated')).toBeNull();
+  expect(screen.queryByText('Messages replayed')).toBeNull();
   expect(moves).toEqual([]);
 });
 
