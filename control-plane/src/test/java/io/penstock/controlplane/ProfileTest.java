@@ -2,6 +2,7 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.tenants.plan.DirectoryFeed;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -12,6 +13,7 @@ import io.penstock.controlplane.testing.TestingUserDirectory;
 import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +44,20 @@ class ProfileTest extends PlanTest {
         api = new ApiClient(base).signIn(sub, former);
         await(() -> "ready".equals(api.get("/v1/me").text("onboarding.bootstrap.state")));
         org = api.get("/v1/me").text("onboarding.bootstrap.organization_id");
+    }
+
+    @Test
+    void onlyBillingsOwn404LetsAnAddressChange() {
+        String code = code();
+        for (String body : List.of("", "<h1>Not Found</h1>", "{}")) {
+            billing.on(
+                    "POST",
+                    "/owner-moves",
+                    _ -> new Billing.Answer(404, Map.of(), body.getBytes(StandardCharsets.UTF_8)));
+            assertThat(confirm(api, next, code).status()).isEqualTo(503);
+        }
+        billing.on("POST", "/owner-moves", _ -> TestingBilling.problem(404, "not_found", "No such route."));
+        succeeded(confirm(api, next, code));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.scheduler.Scheduler;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -48,6 +49,22 @@ class ReconcileTest extends ApiTest {
     void up() {
         scheduler.resume();
         accountService.down(false);
+    }
+
+    @Test
+    void aGroupDeletedDuringASyncDoesNotFailTheAccount() {
+        Tenant tenant = withoutWorkers("midsync");
+        String id = tenant.api()
+                .post(tenant.accountPath() + "/signing-key-groups", Map.of("name", "new"))
+                .text("id");
+        sync(tenant);
+        allow(tenant, "a");
+        accountService.duringNextPut(id, () -> tenant.api().delete("/v1/signing-key-groups/" + id, "If-Match", "*"));
+
+        sync(tenant);
+
+        assertThat(syncState(tenant)).isEqualTo("synced");
+        assertThat(accountService.group(id)).isNull();
     }
 
     @Test
@@ -146,7 +163,7 @@ class ReconcileTest extends ApiTest {
 
     @Test
     void groupDeletedDuringItsFirstSyncLeavesNoKey() {
-        Tenant tenant = Tenant.signedUp(base, "gonegroup");
+        Tenant tenant = withoutWorkers("gonegroup");
         accountService.down(true);
         String id = tenant.api()
                 .post(tenant.accountPath() + "/signing-key-groups", Map.of("name", "new"))
@@ -159,7 +176,11 @@ class ReconcileTest extends ApiTest {
                         .status())
                 .isEqualTo(204);
 
-        bean(Reconciler.class).sendGroup(new Reason("system:reconciler", "account.reconcile", "req"), read);
+        try {
+            bean(Reconciler.class).sendGroup(new Reason("system:reconciler", "account.reconcile", "req"), read);
+        } catch (ProblemException overtaken) {
+            assertThat(overtaken.params()).containsKey("group_removed");
+        }
 
         // A worker may be sending the group too.
         Await.until(Duration.ofSeconds(10), () -> accountService.group(id) == null ? id : null);

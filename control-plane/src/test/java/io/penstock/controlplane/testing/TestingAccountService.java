@@ -190,6 +190,10 @@ public class TestingAccountService implements AccountService {
         if (overtaking != null) {
             overtaking.run();
         }
+        if (gone.contains(groupId)) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "the group is removed")
+                    .param(GROUP_REMOVED, true);
+        }
         groups.put(groupId, spec);
         return status;
     }
@@ -208,7 +212,9 @@ public class TestingAccountService implements AccountService {
     @Override
     public void deleteGroup(Reason why, String accountId, String groupId) {
         reachable();
-        groups.remove(groupId);
+        if (groups.remove(groupId) != null) {
+            gone.add(groupId);
+        }
     }
 
     @Override

@@ -15,6 +15,9 @@ import java.util.Map;
  * block. Failures are `ProblemException`s, or what the circuit breaker throws.
  */
 public interface AccountService {
+    /** Parameter of the refusal of a signing-key group whose keys are deleted. */
+    String GROUP_REMOVED = "group_removed";
+
     /** Who asks, for what action, in which request: goes into the signed statement and account-service's own log. */
     record Reason(String principal, String action, String requestId) {}
 

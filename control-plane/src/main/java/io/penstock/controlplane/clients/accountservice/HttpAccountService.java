@@ -104,7 +104,7 @@ public class HttpAccountService implements AccountService {
         await(
                 why,
                 api.deleteGroup(why, accountId, groupId)
-                        .onFailure(failed -> failed instanceof Refusal refusal && refusal.status == 404)
+                        .onFailure(failed -> failed instanceof Refusal refusal && refusal.notFound)
                         .recoverWithNull());
     }
 
@@ -275,12 +275,15 @@ public class HttpAccountService implements AccountService {
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private final int status;
+        /** Whether account-service itself says so. A proxy's 404 proves nothing. */
+        private final boolean notFound;
+
         private final ProblemException problem;
 
         Refusal(int status, JsonNode body) {
             super(status + " " + body.path("code").asText(""));
-            this.status = status;
+            this.notFound = status == 404
+                    && ErrorCode.NOT_FOUND.code().equals(body.path("code").asText());
             this.problem = status >= 500 ? null : problem(status, body);
         }
 
@@ -294,7 +297,7 @@ public class HttpAccountService implements AccountService {
                 case "rate_limited" -> ErrorCode.RATE_LIMITED;
                 case "key_in_use",
                         "nodes_outdated",
-                        "group_removed",
+                        GROUP_REMOVED,
                         "tenant_held_key",
                         "auth_callout_enabled",
                         "too_many_credentials",
@@ -304,7 +307,8 @@ public class HttpAccountService implements AccountService {
             String detail = ours == ErrorCode.VALIDATION_FAILED || ours == ErrorCode.STATE_CONFLICT
                     ? body.path("detail").asText(ours.title())
                     : ours.title() + " (account-service: " + (code.isEmpty() ? status : code) + ").";
-            return ProblemException.of(ours, detail);
+            ProblemException problem = ProblemException.of(ours, detail);
+            return code.equals(GROUP_REMOVED) ? problem.param(GROUP_REMOVED, true) : problem;
         }
     }
 

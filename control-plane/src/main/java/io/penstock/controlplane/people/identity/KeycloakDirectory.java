@@ -168,7 +168,10 @@ public class KeycloakDirectory implements UserDirectory {
     @Override
     public void delete(String id) {
         try (Response gone = users().delete(id)) {
-            if (gone.getStatus() >= 300 && gone.getStatus() != 404) {
+            // A proxy may answer 404 too, so a search has to confirm it.
+            boolean absent =
+                    gone.getStatus() == 404 && users().search("id:" + id, 0, 1).isEmpty();
+            if (gone.getStatus() >= 300 && !absent) {
                 throw new IllegalStateException("the identity provider does not remove a user: " + gone.getStatus());
             }
         }

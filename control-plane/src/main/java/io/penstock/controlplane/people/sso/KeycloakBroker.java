@@ -149,7 +149,9 @@ public class KeycloakBroker implements IdentityBroker {
         try {
             return Optional.of(providers().get(orgId).toRepresentation());
         } catch (WebApplicationException refused) {
-            if (refused.getResponse().getStatus() != 404) {
+            // A proxy may answer 404 too, so a search has to confirm it.
+            if (refused.getResponse().getStatus() != 404
+                    || providers().find(orgId, true, 0, PAGE).stream().anyMatch(one -> orgId.equals(one.getAlias()))) {
                 throw refused;
             }
             return Optional.empty();

@@ -271,12 +271,13 @@ public class Reconciler {
                 "active".equals(account.state) ? "active" : "suspended");
     }
 
-    /** Empty for a tenant's key that is refused, which must not hold up the account's other groups. */
+    /** Empty for a group that is being deleted or a tenant's key that is refused. Neither holds up the account. */
     private Optional<GroupStatus> pushOrMarkFailed(Reason why, GroupEntity group, PermissionSet defaults) {
         try {
             return Optional.of(push(why, group, defaults));
         } catch (ProblemException problem) {
-            if (!group.tenantHeld || !AccountService.refused(problem)) {
+            boolean removed = problem.params().containsKey(AccountService.GROUP_REMOVED);
+            if (!removed && !(group.tenantHeld && AccountService.refused(problem))) {
                 throw problem;
             }
             tenancy.runAs(

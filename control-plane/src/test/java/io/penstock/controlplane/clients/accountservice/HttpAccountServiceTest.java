@@ -108,12 +108,17 @@ class HttpAccountServiceTest {
 
     @Test
     void deletingAnUnknownGroupSucceedsButAnotherRefusalDoesNot() {
-        replies.add(new Reply(404, "{}"));
-        replies.add(new Reply(409, "{}"));
+        replies.add(new Reply(404, "{\"code\":\"not_found\"}"));
+        replies.add(new Reply(404, "{\"message\":\"no route\"}"));
+        replies.add(new Reply(409, "{\"code\":\"group_removed\"}"));
         AccountService client = client(PATIENCE);
 
         client.deleteGroup(WHY, "a", "g");
         assertThatThrownBy(() -> client.deleteGroup(WHY, "a", "g")).isInstanceOf(ProblemException.class);
+        assertThatThrownBy(() -> client.deleteGroup(WHY, "a", "g"))
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        refused -> assertThat(refused.params()).containsKey(AccountService.GROUP_REMOVED));
     }
 
     @Test
