@@ -287,6 +287,9 @@ class RealConnectorsTest extends ApiTest {
                 .isEqualTo("3");
         succeeded(api.delete(streams + "/MIRROR?permanent=true", "If-Match", "*"));
 
+        assertThat(api.post(snapshot + "/actions/restore?dry_run=true", Map.of("name", "COPY"))
+                        .text("affected.consumers"))
+                .isEqualTo("1");
         succeeded(api.post(snapshot + "/actions/restore", Map.of("name", "COPY")));
         RealClient.until(api, snapshot, "restore.state", "done");
         assertThat(api.get(streams + "/COPY/consumers").body().path("data"))
@@ -295,6 +298,9 @@ class RealConnectorsTest extends ApiTest {
         assertThat(api.get(streams + "/COPY").text("state.messages")).isEqualTo("1");
 
         succeeded(api.delete(streams + "/I?permanent=true", "If-Match", "*"));
+        assertThat(api.post(snapshot + "/actions/restore?dry_run=true", Map.of("name", "I"))
+                        .text("affected.consumers"))
+                .isEqualTo("3");
         succeeded(api.post(snapshot + "/actions/restore", Map.of("name", "I")));
         RealClient.until(api, snapshot, "restore.state", "done");
         assertThat(api.get(streams + "/I/consumers/" + consumer).text("num_pending"))

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 public class TestingSnapshotStorage implements SnapshotStorage {
     @Override
     public Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress) {
-        return new Taken(config, 1, withConsumers ? 1 : 0, 40, 20, new Secrets("00", "00"));
+        return new Taken(config, 1, withConsumers ? 1 : 0, PrivateConsumers.NONE, 40, 20, new Secrets("00", "00"));
     }
 
     @Override

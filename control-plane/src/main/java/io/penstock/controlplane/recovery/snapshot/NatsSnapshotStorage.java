@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.NUID;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.NatsBroker;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -118,6 +120,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
 
     private Taken receive(Connection connection, Place place, StreamInfo info, boolean withConsumers, Chunks chunks)
             throws IOException {
+        PrivateConsumers privateConsumers =
+                withConsumers ? privateConsumers(place, info.name()) : PrivateConsumers.NONE;
         try (SnapshotReceiver receiver = new SnapshotReceiver(connection)) {
             ObjectNode request = json.valueToTree(receiver.request());
             JsonNode state = api(place)
@@ -135,10 +139,25 @@ class NatsSnapshotStorage implements SnapshotStorage {
                     info.config(),
                     state.path("messages").asLong(),
                     withConsumers ? state.path("consumer_count").asLong() : 0,
+                    privateConsumers,
                     state.path("bytes").asLong(),
                     chunks.stored,
                     new Secrets(HexFormat.of().formatHex(key), HexFormat.of().formatHex(digest.digest())));
         }
+    }
+
+    private PrivateConsumers privateConsumers(Place place, String stream) {
+        // A snapshot leaves out the standby consumers of a failover mirror.
+        List<ConsumerInfo> all = api(place).consumers(place.account(), stream).stream()
+                .filter(one -> !one.json().path("standby").asBoolean())
+                .toList();
+        return new PrivateConsumers(
+                all.stream().flatMap(one -> one.connectorId().stream()).toList(),
+                all.stream()
+                        .map(ConsumerInfo::config)
+                        .filter(config -> config.path("sourcing").asBoolean()
+                                && !config.path("direct").asBoolean())
+                        .count());
     }
 
     /** Stores what is written as messages of one size. */

@@ -3,12 +3,16 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** A snapshot, and the work that is due on it. */
 @Entity
@@ -46,6 +50,11 @@ class SnapshotEntity {
     String config;
     long messages;
     long consumers;
+
+    /** Separated by spaces. Null if an earlier release took the snapshot. */
+    String connectorIds;
+
+    long copyConsumers;
     long streamBytes;
     long storedBytes;
     String digest;
@@ -64,6 +73,20 @@ class SnapshotEntity {
 
     SnapshotStorage.Secrets secrets() {
         return new SnapshotStorage.Secrets(dataKey, digest);
+    }
+
+    /** Who reads a stream that is restored under this name, given its connectors. */
+    SnapshotStorage.Readers readers(String name, List<String> connectors) {
+        return new SnapshotStorage.Readers(
+                connectors, name.equals(stream) || name.equals(FailoverMetadata.firstName(parse(config))));
+    }
+
+    long consumersKeptFor(SnapshotStorage.Readers readers) {
+        long ofOtherConnectors = Stream.of(Objects.toString(connectorIds, "").split(" ", -1))
+                .filter(connector ->
+                        !connector.isEmpty() && !readers.connectors().contains(connector))
+                .count();
+        return Math.max(0, consumers - ofOtherConnectors - (readers.copies() ? 0 : copyConsumers));
     }
 
     /** Whether the whole archive is stored. */

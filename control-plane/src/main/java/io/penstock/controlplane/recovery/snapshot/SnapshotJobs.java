@@ -1,7 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
@@ -236,6 +235,8 @@ class SnapshotJobs implements DueHandler {
             row.config = taken.config().toString();
             row.messages = taken.messages();
             row.consumers = taken.consumers();
+            row.connectorIds = String.join(" ", taken.privateConsumers().connectors());
+            row.copyConsumers = taken.privateConsumers().copies();
             row.streamBytes = taken.streamBytes();
             row.storedBytes = taken.storedBytes();
             row.dataKey = taken.secrets().key();
@@ -247,9 +248,8 @@ class SnapshotJobs implements DueHandler {
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
         ObjectNode config = SnapshotEntity.parse(job.restoreConfig);
         String name = config.path("name").asText();
-        SnapshotStorage.Readers readers = new SnapshotStorage.Readers(
-                tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)),
-                name.equals(job.stream) || name.equals(FailoverMetadata.firstName(SnapshotEntity.parse(job.config))));
+        SnapshotStorage.Readers readers =
+                job.readers(name, tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)));
         storage.restore(job.place(), config, readers, job.secrets(), progress::set);
         opened.fire(new StreamOpened(job.accountId, name, true));
         return (_, row) -> {

@@ -3,7 +3,6 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -34,7 +33,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Snapshots belong to the account, because they outlive their stream. */
@@ -238,7 +236,7 @@ public class SnapshotResource {
                 .plan(() -> {
                     SnapshotEntity row = restorable(account, id);
                     snapshots.checkedConfig(row, form);
-                    return DryRun.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers));
+                    return access.require(account, (scope, _) -> snapshots.planRestore(scope, row, form.name()));
                 })
                 .once(body)
                 .answer(after -> Answer.of(202, after));

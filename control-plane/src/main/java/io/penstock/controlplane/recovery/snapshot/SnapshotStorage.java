@@ -18,7 +18,19 @@ public interface SnapshotStorage {
     /**
      * What a snapshot holds.
      */
-    record Taken(JsonNode config, long messages, long consumers, long streamBytes, long storedBytes, Secrets secrets) {}
+    record Taken(
+            JsonNode config,
+            long messages,
+            long consumers,
+            PrivateConsumers privateConsumers,
+            long streamBytes,
+            long storedBytes,
+            Secrets secrets) {}
+
+    /** The ids of the connectors that have a consumer in a snapshot, and the number of mirrors and sources that do. */
+    record PrivateConsumers(List<String> connectors, long copies) {
+        public static final PrivateConsumers NONE = new PrivateConsumers(List.of(), 0);
+    }
 
     /**
      * Whose private consumers a restored stream keeps.

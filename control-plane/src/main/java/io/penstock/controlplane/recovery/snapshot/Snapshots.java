@@ -3,8 +3,10 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -33,6 +35,7 @@ class Snapshots {
     static final int MAX_PER_ACCOUNT = 20;
 
     private final SnapshotRows rows;
+    private final ConnectorRows connectors;
     private final JetStream jetStream;
     private final Regions regions;
     private final DueTasks tasks;
@@ -43,6 +46,7 @@ class Snapshots {
 
     Snapshots(
             SnapshotRows rows,
+            ConnectorRows connectors,
             JetStream jetStream,
             Regions regions,
             DueTasks tasks,
@@ -52,6 +56,7 @@ class Snapshots {
             @ConfigProperty(name = "penstock.snapshots.max-stream-bytes", defaultValue = "5368709120")
                     long maxStreamBytes) {
         this.rows = rows;
+        this.connectors = connectors;
         this.jetStream = jetStream;
         this.regions = regions;
         this.tasks = tasks;
@@ -70,6 +75,16 @@ class Snapshots {
                                     + ". Use nats stream backup, or a mirror.")
                     .param("limit", maxStreamBytes);
         }
+    }
+
+    DryRun planRestore(Scope scope, SnapshotEntity row, String name) {
+        long consumers = row.consumersKeptFor(row.readers(name, connectors.idsOf(scope, row.accountId, name)));
+        Map<String, Object> affected = Map.of("messages", Long.toString(row.messages), "consumers", consumers);
+        return row.connectorIds == null && consumers > 0
+                ? DryRun.action(
+                        affected,
+                        "The count may include consumers of connectors, mirrors and sources that are left out.")
+                : DryRun.action(affected);
     }
 
     /** Null where the service has one region. */
