@@ -70,6 +70,12 @@ class AlertsTest extends ApiTest {
     }
 
     @Test
+    void aChannelTakesTheCharactersThatBillingTakes() {
+        assertThat(channel("R and D", "Research <r&d@alerts.test>").text("email"))
+                .isEqualTo("r&d@alerts.test");
+    }
+
+    @Test
     void oneNoticeOnFiringAndOneOnRecovery() throws SQLException {
         ApiClient.Answer hook = webhook(tenant, receiver.url());
         String mail = channel("mail", tenant.email()).text("id");

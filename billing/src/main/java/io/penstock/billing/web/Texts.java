@@ -9,10 +9,8 @@ import java.util.regex.Pattern;
 
 /** Cleans text that people typed or pasted, or refuses it with the field's name. */
 public final class Texts {
-    private static final int MAX_EMAIL_LENGTH = 254;
     private static final Pattern SPACES = Pattern.compile("[\\s\\p{Z}\\uFEFF\\u200B]+");
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}\\u202A-\\u202E\\u2066-\\u2069]");
-    private static final Pattern EMAIL = Pattern.compile("[a-z0-9.!#$%&'*+/=?^_`{|}~-]+@[a-z0-9-]+(\\.[a-z0-9-]+)+");
 
     private Texts() {}
 
@@ -56,9 +54,9 @@ public final class Texts {
     }
 
     private static String email(String field, String address) {
-        String clean =
-                requiredLine(field, Mailboxes.bare(address), MAX_EMAIL_LENGTH).toLowerCase(Locale.ROOT);
-        if (!EMAIL.matcher(clean).matches()) {
+        String line = requiredLine(field, Mailboxes.bare(address), Mailboxes.MAX_LENGTH);
+        String clean = line.toLowerCase(Locale.ROOT);
+        if (!Mailboxes.isAddress(clean)) {
             throw ProblemException.invalid(field, "\"" + clean + "\" is not a mail address");
         }
         return clean;

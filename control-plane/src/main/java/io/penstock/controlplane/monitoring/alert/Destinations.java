@@ -14,9 +14,6 @@ import java.util.stream.Stream;
 /** Checks the fields that say where a channel sends. It may wait for a name lookup, so call it outside a transaction. */
 @Singleton
 class Destinations {
-    private static final int MAX_EMAIL_CHARACTERS = 254;
-    private static final Pattern EMAIL =
-            Pattern.compile("[A-Za-z0-9_%+'=#-]+(\\.[A-Za-z0-9_%+'=#-]+)*@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)+");
     private static final Pattern ROUTING_KEY = Pattern.compile("[A-Za-z0-9]{32}");
 
     private final Webhooks webhooks;
@@ -95,11 +92,7 @@ class Destinations {
     }
 
     private static String email(String address) {
-        RuleForms.refuseIf(
-                address.length() > MAX_EMAIL_CHARACTERS
-                        || !EMAIL.matcher(address).matches(),
-                "email",
-                "one e-mail address, such as oncall@example.com");
+        RuleForms.refuseIf(!Mailboxes.isAddress(address), "email", "one e-mail address, such as oncall@example.com");
         return address;
     }
 

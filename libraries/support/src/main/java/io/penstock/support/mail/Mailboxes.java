@@ -9,8 +9,17 @@ import java.util.regex.Pattern;
 /** Reads the spellings of an e-mail address. */
 public final class Mailboxes {
     private static final Pattern NAMED = Pattern.compile("(?:\"[^\"]*\" ?|[^<>@]*)<([^<>]*)>");
+    private static final Pattern ADDRESS =
+            Pattern.compile("[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)+");
+
+    public static final int MAX_LENGTH = 254;
 
     private Mailboxes() {}
+
+    /** Whether this is one bare address in ASCII, without quotes. Alerts and bills go only to such addresses. */
+    public static boolean isAddress(String text) {
+        return text.length() <= MAX_LENGTH && ADDRESS.matcher(text).matches();
+    }
 
     /**
      * The address in {@code Name <a@example.com>} or {@code mailto:a@example.com}. Null stays null, and a list of addresses
