@@ -66,7 +66,7 @@ class ConsumerMoves {
         long seq = sequence(account, stream, consumer, target);
         long position = consumer.deliveredStreamSeq();
         List<String> filters = consumer.subjects();
-        MatchCounter counter = new MatchCounter(scans, account, stream);
+        MatchCounter counter = new MatchCounter(scans::readAndCount, account, stream);
         Unfinished unfinished = unfinished(account, consumer, seq);
         long repeated = Math.max(0, counter.count(filters, seq, position) - unfinished.stillDue);
         long passed = counter.count(filters, position + 1, seq - 1);
@@ -161,7 +161,7 @@ class ConsumerMoves {
                         !startsWithLastPerSubject(other) && filters.stream().allMatch(own -> covers(other, own)))
                 .mapToLong(ConsumerInfo::deliveredStreamSeq)
                 .reduce(Math.min(target - 1, stream.lastSeq()), Math::min);
-        MatchCounter counter = new MatchCounter(scans, account, stream);
+        MatchCounter counter = new MatchCounter(scans::readAndCount, account, stream);
         long removed = counter.count(filters, 1, last);
         boolean exact = removed == 0 || (kept == 0 && sharing.stream().allMatch(other -> isDoneUpTo(other, last)));
         if (stream.wasPromoted() || stream.metadata().has(StreamInfo.RESTORED_FROM)) {

@@ -11,13 +11,21 @@ final class MatchCounter {
     /** A request covers about 250,000 messages. The counter estimates what lies beyond these requests. */
     private static final int MAX_REQUESTS = 512;
 
-    private final StreamScans scans;
+    /** After those, each filter gets one request to base its estimate on. */
+    private static final int MAX_SAMPLES = 64;
+
+    /** One request to the broker, which may end before the range does. */
+    interface Scan {
+        StreamScans.Batch count(StreamScans.Query query, long from, long to, int limit);
+    }
+
+    private final Scan scans;
     private final String account;
     private final StreamInfo stream;
     private int requests;
     private boolean exact = true;
 
-    MatchCounter(StreamScans scans, String account, StreamInfo stream) {
+    MatchCounter(Scan scans, String account, StreamInfo stream) {
         this.scans = scans;
         this.account = account;
         this.stream = stream;
@@ -60,11 +68,12 @@ final class MatchCounter {
         long counted = 0;
         long next = first;
         while (next <= last) {
-            if (requests++ >= MAX_REQUESTS) {
+            if (requests >= MAX_REQUESTS + (next == first ? MAX_SAMPLES : 0)) {
                 exact = false;
                 return next == first ? span : Math.round((double) counted * span / (next - first));
             }
-            StreamScans.Batch batch = scans.readAndCount(query, next, last, 0);
+            requests++;
+            StreamScans.Batch batch = scans.count(query, next, last, 0);
             counted += batch.counted();
             next = batch.next();
         }
