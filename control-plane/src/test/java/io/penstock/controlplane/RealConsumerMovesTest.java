@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(RealBrokerProfile.class)
 class RealConsumerMovesTest extends ApiTest {
     private ApiClient api;
+    private String account;
     private String streams;
     private RealClient client;
 
@@ -35,7 +36,8 @@ class RealConsumerMovesTest extends ApiTest {
     void signUp() throws Exception {
         Tenant tenant = Tenant.signedUp(base, "moves");
         api = tenant.api();
-        streams = tenant.accountPath() + "/streams";
+        account = tenant.accountPath();
+        streams = account + "/streams";
         client = RealClient.of(tenant);
     }
 
@@ -161,6 +163,33 @@ class RealConsumerMovesTest extends ApiTest {
                 .forEach((target, field) -> assertThat(api.post(streams + "/S/consumers/c/actions/reset", json(target))
                                 .text("invalid_parameters.0.field"))
                         .isEqualTo(field));
+    }
+
+    @Test
+    void findingsKeepTheirPagesOverACheckAndEndAfterAMove() throws Exception {
+        stream("retention:'limits'");
+        publish("a", "a", "a", "b", "b");
+        for (String name : List.of("a", "b")) {
+            consumer(name, "max_ack_pending:1,filter_subjects:['s." + name + "']");
+            pull(name);
+        }
+        String findings = account + "/findings?filter[type]=consumer&page[size]=1";
+        api.post(account + "/advisor/actions/check", null);
+        Answer first = api.get(findings);
+        assertThat(worst(first)).isEqualTo("consumer_behind a");
+
+        publish("b", "b", "b");
+        api.post(account + "/advisor/actions/check", null);
+        assertThat(worst(api.get(findings))).isEqualTo("consumer_behind b");
+        assertThat(worst(api.get(findings + "&page[after]=" + first.text("page.next"))))
+                .isEqualTo("consumer_behind b");
+
+        post(streams + "/S/consumers/b/actions/reset", "to:'end'");
+        Await.until(RealClient.PATIENCE, () -> worst(api.get(findings)).equals("consumer_behind a") ? first : null);
+    }
+
+    private static String worst(Answer findings) {
+        return findings.text("data.0.kind") + " " + findings.text("data.0.target.name");
     }
 
     /** Returns the preview's warnings. */

@@ -23,7 +23,9 @@ public final class StreamHealth {
         List<Health> found = new ArrayList<>();
         replicas(stream.info()).ifPresent(found::add);
         fill(stream.info()).ifPresent(found::add);
-        origins(stream.status()).ifPresent(found::add);
+        if (!stream.info().isSealed()) {
+            origins(stream.status()).ifPresent(found::add);
+        }
         if (!stream.info().json().path("conflicts").isEmpty()) {
             found.add(new Health(State.FAULT, "conflict", "Its name or subjects are also in another region"));
         }

@@ -4,23 +4,40 @@ import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.monitoring.history.Sampled;
 import io.penstock.controlplane.monitoring.history.Samples;
 import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.jboss.logging.Logger;
 
-/** Checks an account after each of its samples, and on request. */
+/** Checks an account after each of its samples, after actions that may end a finding, and on request. */
 @ApplicationScoped
 class Advisor {
     private static final Logger LOG = Logger.getLogger(Advisor.class);
+
+    private static final Set<String> REMEDIES = Set.of(
+            "consumer.reset",
+            "consumer.paused",
+            "consumer.resumed",
+            "consumer.deleted",
+            "dead_letters.redriven",
+            "dead_letters.discarded");
+
+    /** Lets an action take effect, and lets a series of actions share one check. */
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(2);
 
     private final Tenancy tenancy;
     private final AccountRepository accounts;
@@ -30,6 +47,8 @@ class Advisor {
     private final Event<Reviewed> reviewed;
     private final Clock clock;
     private final Audit audit;
+    private final Background background;
+    private final Set<String> awaitingRecheck = ConcurrentHashMap.newKeySet();
 
     /** The accounts that this process is checking on request. */
     private final Map<String, CompletableFuture<Void>> checking = new ConcurrentHashMap<>();
@@ -42,7 +61,8 @@ class Advisor {
             Samples samples,
             Event<Reviewed> reviewed,
             Clock clock,
-            Audit audit) {
+            Audit audit,
+            Background background) {
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.states = states;
@@ -51,6 +71,7 @@ class Advisor {
         this.reviewed = reviewed;
         this.clock = clock;
         this.audit = audit;
+        this.background = background;
     }
 
     void sampled(@Observes Sampled event) {
@@ -59,6 +80,31 @@ class Advisor {
         } catch (RuntimeException failed) {
             LOG.warnf(failed, "the advisor could not check %s", event.sample().accountId());
         }
+    }
+
+    void changed(@Observes BrokerAudit.Changed event) {
+        if (REMEDIES.contains(event.action()) && awaitingRecheck.add(event.accountId())) {
+            background.run("a check after " + event.action(), () -> recheck(event.orgId(), event.accountId()));
+        }
+    }
+
+    private void recheck(String orgId, String accountId) {
+        LockSupport.parkNanos(RECHECK_DELAY.toNanos());
+        awaitingRecheck.remove(accountId);
+        try {
+            if (!Thread.currentThread().isInterrupted() && hasDeliveryFindings(orgId, accountId)) {
+                check(orgId, accountId);
+            }
+        } catch (ProblemException unavailable) {
+            LOG.debugf(unavailable, "%s is checked with its next sample", accountId);
+        }
+    }
+
+    private boolean hasDeliveryFindings(String orgId, String accountId) {
+        return tenancy.runAs(orgId, _ -> states.entries(states.read(accountId))).stream()
+                .map(Review.Entry::finding)
+                .anyMatch(finding -> finding.target().type() == Target.Type.CONSUMER
+                        || finding.kind() == FindingKind.DEAD_LETTERS_WAITING);
     }
 
     /** Reads the broker now. Requests for one account take turns, and those that waited together share one reading. */

@@ -11,6 +11,7 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
@@ -39,9 +40,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
@@ -54,6 +58,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class FindingResource {
     private static final Logger LOG = Logger.getLogger(FindingResource.class);
+    private static final Pattern CURSOR_TIME = Pattern.compile("@(\\d+) ");
 
     private final AccountAccess access;
     private final AdvisorStates states;
@@ -191,7 +196,7 @@ public class FindingResource {
                         .filter(entry -> "open".equals(state) == (entry.dismissal() == null))
                         .filter(entry -> wanted.test(entry.finding().target()))
                         .toList();
-        Paging.Page<Review.Entry> page = paging.slice(paging.window(uri), all, FindingResource::position);
+        Paging.Page<Review.Entry> page = page(paging.window(uri), all);
         return new Paging.Page<>(page.data().stream().map(FindingResource::view).toList(), page.page());
     }
 
@@ -388,8 +393,20 @@ public class FindingResource {
         return filter(typed, (target, code) -> target.type().code().equals(code));
     }
 
-    private static String position(Review.Entry entry) {
-        return entry.finding().harm().position() + entry.finding().key();
+    /** A cursor starts with the time of the first page's order, so that later checks move no finding between pages. */
+    private Paging.Page<Review.Entry> page(Window window, List<Review.Entry> entries) {
+        Matcher cursor = CURSOR_TIME.matcher(Objects.toString(window.after(), ""));
+        long time = cursor.lookingAt()
+                ? Long.parseLong(cursor.group(1))
+                : entries.stream()
+                        .flatMap(entry -> entry.formerRanks().stream())
+                        .mapToLong(Review.FormerRank::untilMillis)
+                        .max()
+                        .orElse(0);
+        Function<Review.Entry, String> position = entry -> "@" + time + " " + entry.positionAt(time);
+        Map<String, Review.Entry> sorted = new TreeMap<>();
+        entries.forEach(entry -> sorted.put(position.apply(entry), entry));
+        return paging.slice(window, List.copyOf(sorted.values()), position);
     }
 
     private static AdvisorFinding view(Review.Entry entry) {

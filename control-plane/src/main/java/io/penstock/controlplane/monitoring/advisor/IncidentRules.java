@@ -127,7 +127,7 @@ final class IncidentRules {
         verdicts.found(
                 incident(
                         FindingKind.ORIGIN_STALLED,
-                        Severity.WARNING,
+                        Severity.CRITICAL,
                         target,
                         stream.status().path("mirror").isObject() ? "The mirror is stalled" : "A source is stalled",
                         "Nothing is being copied from %s (%s). The copy was last complete %s ago."
@@ -173,7 +173,7 @@ final class IncidentRules {
             verdicts.found(
                     incident(
                             FindingKind.CONNECTOR_STALLED,
-                            Severity.WARNING,
+                            connector.state() == ConnectorState.STALLED ? Severity.CRITICAL : Severity.WARNING,
                             target,
                             "A connector is stalled",
                             ("It is copying nothing. " + Objects.toString(connector.reason(), "")).strip(),

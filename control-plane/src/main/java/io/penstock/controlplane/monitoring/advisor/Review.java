@@ -27,12 +27,41 @@ public record Review(List<Entry> entries, Memory memory) {
     /** Three for each consumer and each stream of the largest sample. */
     private static final int MAX_MARKS = 45_000;
 
+    private static final int MAX_FORMER_RANKS = 5;
+
     /**
      * A finding and its history. {@code dismissal} may be null.
      *
      * @param confirmed false when the last check lacked the data to decide
+     * @param formerRanks oldest first; they keep the order of a list whose pages are read while checks run
      */
-    public record Entry(Finding finding, Instant since, boolean confirmed, Dismissal dismissal) {}
+    public record Entry(
+            Finding finding, Instant since, boolean confirmed, Dismissal dismissal, List<FormerRank> formerRanks) {
+        public Entry {
+            formerRanks = formerRanks == null ? List.of() : formerRanks;
+        }
+
+        /** Text that sorts as the findings did at that time. */
+        String positionAt(long epochMillis) {
+            String rank = formerRanks.stream()
+                    .filter(former -> former.untilMillis() > epochMillis)
+                    .map(FormerRank::rank)
+                    .findFirst()
+                    .orElseGet(() -> finding.harm().position());
+            return rank + finding.key();
+        }
+
+        private List<FormerRank> ranksBefore(Finding next, Instant now) {
+            if (next.harm().equals(finding.harm())) {
+                return formerRanks;
+            }
+            List<FormerRank> ranks = new ArrayList<>(formerRanks);
+            ranks.add(new FormerRank(finding.harm().position(), now.toEpochMilli()));
+            return ranks.subList(Math.max(0, ranks.size() - MAX_FORMER_RANKS), ranks.size());
+        }
+    }
+
+    public record FormerRank(String rank, long untilMillis) {}
 
     @Schema(name = "FindingDismissal")
     public record Dismissal(Instant at, String by, String reason) {}
@@ -89,7 +118,7 @@ public record Review(List<Entry> entries, Memory memory) {
         for (Entry entry : entries) {
             earlier.put(entry.finding().key(), entry);
             if (verdicts.leavesOpen(entry.finding(), facts.index())) {
-                next.add(new Entry(entry.finding(), entry.since(), false, entry.dismissal()));
+                next.add(new Entry(entry.finding(), entry.since(), false, entry.dismissal(), entry.formerRanks()));
             }
         }
         verdicts.found().forEach((key, finding) -> {
@@ -97,10 +126,11 @@ public record Review(List<Entry> entries, Memory memory) {
             // A dismissal does not cover a finding that has become worse.
             boolean worse = known != null
                     && finding.severity().compareTo(known.finding().severity()) < 0;
+            List<FormerRank> ranks = known == null ? List.of() : known.ranksBefore(finding, facts.now());
             next.add(
                     known == null || worse
-                            ? new Entry(finding, facts.now(), true, null)
-                            : new Entry(finding, known.since(), true, known.dismissal()));
+                            ? new Entry(finding, facts.now(), true, null, ranks)
+                            : new Entry(finding, known.since(), true, known.dismissal(), ranks));
         });
         next.sort(WORST_FIRST);
         return next;
@@ -112,7 +142,7 @@ public record Review(List<Entry> entries, Memory memory) {
 
     /** With null, the finding is shown again. */
     Review dismissing(Entry entry, Dismissal dismissal) {
-        Entry changed = new Entry(entry.finding(), entry.since(), entry.confirmed(), dismissal);
+        Entry changed = new Entry(entry.finding(), entry.since(), entry.confirmed(), dismissal, entry.formerRanks());
         return new Review(
                 entries.stream().map(one -> one.equals(entry) ? changed : one).toList(), memory);
     }

@@ -5,6 +5,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -19,11 +20,16 @@ public class BrokerAudit {
     private final Audit audit;
     private final Tenancy tenancy;
     private final RequestInfo request;
+    private final Event<Changed> changed;
 
-    BrokerAudit(Audit audit, Tenancy tenancy, RequestInfo request) {
+    /** Fired after a change has succeeded and is audited. */
+    public record Changed(String orgId, String accountId, String action) {}
+
+    BrokerAudit(Audit audit, Tenancy tenancy, RequestInfo request, Event<Changed> changed) {
         this.audit = audit;
         this.tenancy = tenancy;
         this.request = request;
+        this.changed = changed;
     }
 
     public <T> T around(String accountId, String action, String resource, Map<String, ?> details, Supplier<T> work) {
@@ -51,11 +57,12 @@ public class BrokerAudit {
             });
             throw refused;
         }
-        tenancy.onResource(request.principal(), accountId, scope -> {
+        String orgId = tenancy.onResource(request.principal(), accountId, scope -> {
             then.accept(scope, answer);
             audit.success(scope, action, resource, details);
-            return null;
+            return scope.orgId();
         });
+        changed.fire(new Changed(orgId, accountId, action));
         return answer;
     }
 }

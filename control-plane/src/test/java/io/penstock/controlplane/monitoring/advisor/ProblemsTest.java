@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.StreamHealth;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
@@ -28,6 +29,16 @@ class ProblemsTest {
 
     private Review review = Review.NONE;
     private List<ConnectorRows.Health> connectors = List.of();
+
+    @Test
+    void aStalledMirrorIsAsBadAsInLists() {
+        String stalled = "mirror:{state:'stalled',lag_time:900000000000}";
+        assertThat(check(account(0, stream("", stalled)))).containsExactly("critical origin_stalled S");
+        assertThat(StreamHealth.problems(stream("", stalled)).getFirst().state())
+                .isEqualTo(review.entries().getFirst().finding().health().state());
+        assertThat(StreamHealth.problems(stream("config:{sealed:true}", stalled)))
+                .isEmpty();
+    }
 
     @Test
     void anUnattendedConsumerIsAdviceAndThenStuck() {

@@ -43,7 +43,7 @@ class ConditionTest {
                 "");
         var seen = Condition.Seen.of(
                 new SampleIndex(SampleOf.account(0, lost)),
-                List.of(new Review.Entry(finding, SampleOf.START, true, null)),
+                List.of(new Review.Entry(finding, SampleOf.START, true, null, List.of())),
                 0);
         var any = new Condition(List.of(), null, null, null, false, null, null, "0s");
         assertThat(any.candidates(seen).map(one -> any.state(one, seen)))
