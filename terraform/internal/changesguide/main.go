@@ -32,15 +32,15 @@ This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource.
 
 | Replaced | Its children |
 |---|---|
-| Stream or bucket | Consumers and entries are replaced in the same apply. Snapshot schedules, schema bindings, shares and connectors stay; an inbound Kafka connector then needs a reset. |
+| Stream or bucket | Consumers and entries are replaced in the same apply; a consumer follows a new name only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings, shares and connectors stay; an inbound Kafka connector then needs a reset. |
 | Account, user, export, share, service account | They are replaced in the same apply. |
 | Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan fails. |
 | Project | The plan fails while it has accounts or service accounts. |
 | Schema, notification channel | The apply fails, and keeps it, while a binding or rule uses it. |
 
-Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the name, is in another state or is left out by
-` + "`-target`" + ` needs another apply. The plan's warning lists what an account, stream or bucket holds, up to 100 names of each kind.
-With ` + "`-replace`" + `, Terraform may drop that warning unless another resource in the plan refers to the parent.
+Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id fails the plan. One that spells
+out the name fails it or may need another apply, as may one in another state. The plan's warning lists what an account, stream or bucket holds,
+up to 100 names of each kind. With ` + "`-replace`" + `, Terraform drops it unless another resource is planned later; ` + "`terraform taint`" + ` keeps it.
 `
 
 func main() {

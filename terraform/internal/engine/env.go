@@ -101,11 +101,9 @@ func (e *Env) requireIn(ctx context.Context, organization string) error {
 	if organization == "" {
 		organization = e.Organization
 	}
-	if organization == "" {
-		return nil
-	}
+	// The call also fails under an endpoint with a wrong path, where the API itself answers not_found to everything.
 	own, err := e.organizations(ctx)
-	if err == nil && !slices.Contains(own, organization) {
+	if err == nil && organization != "" && !slices.Contains(own, organization) {
 		err = fmt.Errorf("the token does not work in the organisation %s, so what is there cannot be seen. Check PENSTOCK_TOKEN and `organization`", organization)
 	}
 	return err

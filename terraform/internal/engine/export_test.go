@@ -11,3 +11,6 @@ import (
 func Refresh(ctx context.Context, env *Env, k *Kind, state kind.Values) (api.Object, error) {
 	return k.refresh(ctx, env, state)
 }
+
+// RequireIn is the check behind every "not found".
+var RequireIn = (*Env).requireIn

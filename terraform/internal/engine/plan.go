@@ -35,7 +35,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		r.planDefaults(ctx, config, plan, &resp.Diagnostics)
 		r.planNew(ctx, plan, req.Private, &resp.Diagnostics)
 	} else {
-		resp.Diagnostics.Append(r.noteExisting(ctx, state, resp.Private)...)
+		resp.Diagnostics.Append(r.noteExisting(ctx, config, state, resp.Private)...)
 		plan, _ = kind.Settle(r.kind.Attrs, config, state, plan)
 		plan = r.takeBack(ctx, config, plan, req.Private, &resp.Diagnostics)
 		changed = kind.MarkVolatile(r.kind.Attrs, state, plan)

@@ -82,7 +82,7 @@ func (r *Resource) noteRefreshed(state kind.Values) {
 }
 
 // noteExisting records an object that is planned from its state, and returns the postponed warnings.
-func (r *Resource) noteExisting(ctx context.Context, state kind.Values, data privateWriter) diag.Diagnostics {
+func (r *Resource) noteExisting(ctx context.Context, config, state kind.Values, data privateWriter) diag.Diagnostics {
 	if r.env.Ready() != nil {
 		return nil
 	}
@@ -91,10 +91,36 @@ func (r *Resource) noteExisting(ctx context.Context, state kind.Values, data pri
 	}
 	r.noteFate(state, kept)
 	r.env.Note("state of "+r.kind.key(state), state)
-	if path, err := Expand(r.kind.Collection, state); err == nil {
-		r.env.Note("child in "+path, fmt.Sprint(r.kind.TypeName(), " ", state["id"]))
+	diagnostics := r.noteParents(config, state)
+	diagnostics.Append(r.env.takePostponed()...)
+	return append(diagnostics, note(ctx, data, plannedKey, r.kind.key(state))...)
+}
+
+// noteParents records the parents that the configuration names. A reference to a replaced parent's id is unknown, so a known id
+// was spelled out. Parent and child each write their note before they read the other's, so either order of planning finds it.
+func (r *Resource) noteParents(config, state kind.Values) diag.Diagnostics {
+	var diagnostics diag.Diagnostics
+	child := fmt.Sprint(r.kind.TypeName(), " ", state["id"])
+	if path, err := Expand(r.kind.Collection, config); err == nil {
+		r.env.Note("child in "+path, child)
 	}
-	return append(r.env.takePostponed(), note(ctx, data, plannedKey, r.kind.key(state))...)
+	for _, a := range r.kind.Attrs {
+		id, known := config[a.Name].(string)
+		if !known || a.Change == kind.InPlace || a.Name == r.kind.nameAttr() {
+			continue
+		}
+		r.env.Note("child in "+id, child)
+		if r.env.fateOf(id) == replaced {
+			diagnostics.Append(leftBehind(child, id))
+		}
+	}
+	return diagnostics
+}
+
+const referToParent = "Make it refer to the parent's resource, without ignore_changes, instead of spelling out the name or id."
+
+func leftBehind(child, parent any) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("Refusing to replace a parent", fmt.Sprintf("%v would be lost with %v and not created again. %s", child, parent, referToParent))
 }
 
 // planNew finds out whether an object without a state replaces another. For -replace and replace_triggered_by, Terraform plans
@@ -127,8 +153,7 @@ func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, diag
 	for _, content := range r.kind.Contents {
 		path, _ := Expand(content.Path, state)
 		if child := r.env.Noted("child in " + path); child != nil {
-			diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), fmt.Sprintf(
-				"%v would be deleted with %q and not created again. Make it refer to this resource instead of spelling out its name or id.", child, nameOf(state)))
+			diagnostics.Append(leftBehind(child, state["id"]))
 		}
 	}
 }
@@ -150,6 +175,9 @@ func (e *Env) takePostponed() diag.Diagnostics {
 // planReplacement runs the guards now, because the apply destroys the children before it reaches their parent.
 func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values, diagnostics *diag.Diagnostics) {
 	r.noteFate(state, replaced)
+	if child := r.env.Noted("child in " + r.kind.key(state)); child != nil {
+		diagnostics.Append(leftBehind(child, state["id"]))
+	}
 	r.planDestroy(ctx, state, diagnostics)
 	if r.kind.GuardReplace == nil || diagnostics.HasError() {
 		return
@@ -193,6 +221,22 @@ func (r *Resource) goesWithParent(state kind.Values, diagnostics *diag.Diagnosti
 			fmt.Sprintf("This plan creates %q. If it also destroys the present one, apply a second time to create this object again.", state[r.kind.ParentAttr]))
 	}
 	return parent == replaced
+}
+
+func (r *Resource) noteCreate(plan kind.Values) {
+	if path, err := Expand(r.kind.Collection, plan); err == nil {
+		r.env.Note("created in "+path, fmt.Sprintf("%s %q", r.kind.TypeName(), plan[r.kind.nameAttr()]))
+	}
+}
+
+// warnOfEarlyChild runs after a delete. Without a reference, Terraform may create a child before it deletes the old parent.
+func (r *Resource) warnOfEarlyChild(state kind.Values, diagnostics *diag.Diagnostics) {
+	for _, content := range r.kind.Contents {
+		path, _ := Expand(content.Path, state)
+		if child := r.env.Noted("created in " + path); child != nil {
+			diagnostics.AddWarning("Apply again", fmt.Sprintf("%v did not wait for the new %q and may have been deleted with the old one. %s", child, nameOf(state), referToParent))
+		}
+	}
 }
 
 // warnOfContents names what is deleted with an object, whether or not Terraform manages it.

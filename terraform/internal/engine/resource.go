@@ -100,6 +100,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	if resp.Diagnostics.HasError() {
 		return
 	}
+	r.noteCreate(plan)
 	answer, err := r.kind.create(ctx, r.env, withWriteOnly(r.kind.Attrs, plan, config))
 	switch {
 	case err != nil && answer == nil:
@@ -229,7 +230,9 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	}
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot delete "+r.kind.TypeName(), err.Error())
+		return
 	}
+	r.warnOfEarlyChild(state, &resp.Diagnostics)
 }
 
 func (r *Resource) guard(ctx context.Context, state kind.Values) error {

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
@@ -41,5 +42,19 @@ func TestAMissingOperationDoesNotMeanThatItsObjectIsGone(t *testing.T) {
 	_, env, _ := losing(t)
 	if err := engine.AwaitOperation(t.Context(), env, api.Object{"id": "op_1", "state": "running"}); err == nil || api.IsGone(err) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestNothingIsGoneWhereEveryPathIsNotFound(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"status":404,"code":"not_found"}`, http.StatusNotFound)
+	}))
+	t.Cleanup(server.Close)
+	client, err := api.New(api.Config{Endpoint: server.URL, Token: contract.Token})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if engine.RequireIn(&engine.Env{Client: client}, t.Context(), "") == nil {
+		t.Error("an object whose organisation is not known counts as gone")
 	}
 }

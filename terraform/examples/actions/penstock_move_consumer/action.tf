@@ -1,3 +1,4 @@
+# terraform apply -invoke=action.penstock_move_consumer.replay
 action "penstock_move_consumer" "replay" {
   config {
     account  = penstock_account.orders.id
