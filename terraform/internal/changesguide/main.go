@@ -29,6 +29,7 @@ and the apply stops if the value turns out to be another one.
 ## Replacing a parent
 
 This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource. The plan fails if anything that it would destroy is protected.
+If the apply fails before the parent goes, its consumers and entries keep their data but leave the state: import them.
 
 | Replaced | Its children |
 |---|---|

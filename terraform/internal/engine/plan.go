@@ -52,6 +52,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		replace := r.goesWithParent(state, &resp.Diagnostics)
 		if replace {
 			resp.RequiresReplace = append(resp.RequiresReplace, path.Root("id"))
+			resp.Diagnostics.Append(note(ctx, resp.Private, withParentKey, "true")...)
 		}
 		if r.object(state, plan, &resp.Diagnostics, func(at path.Path) {
 			replace = true

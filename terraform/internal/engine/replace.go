@@ -37,7 +37,9 @@ const (
 const (
 	// plannedKey holds the object's key in the private state.
 	plannedKey = "planned"
-	mostNamed  = 100
+	// withParentKey marks, in a plan's private state, a child that its parent's delete removes.
+	withParentKey = "with_parent"
+	mostNamed     = 100
 )
 
 // fateOf takes an object's key, or the path of one of its Contents.

@@ -219,6 +219,10 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if !ok {
 		return
 	}
+	// If the parent's replacement fails, the child must still have its position or value.
+	if noted(ctx, req.Private, withParentKey) != "" {
+		return
+	}
 	ctx, cancel := r.within(ctx, state, "delete")
 	defer cancel()
 	err := r.guard(ctx, state)

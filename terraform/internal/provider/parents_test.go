@@ -43,6 +43,9 @@ resource "penstock_consumer" "c" {
 			ConfigPlanChecks: resource.ConfigPlanChecks{PostApplyPostRefresh: consumer(plancheck.ResourceActionNoop)}},
 		{Config: f.with(streams, 1), Taint: stream, ConfigPlanChecks: resource.ConfigPlanChecks{PreApply: consumer(plancheck.ResourceActionReplace)}},
 	}})
+	if calls := f.Calls("DELETE", "/consumers/c"); len(calls) != 1 {
+		t.Errorf("the consumer was deleted %d times, want only by the final destroy", len(calls))
+	}
 }
 
 func TestAChildThatKeepsItsParentsIDStopsTheReplacement(t *testing.T) {
