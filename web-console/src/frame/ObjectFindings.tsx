@@ -39,7 +39,17 @@ export function ObjectFindings({ of, only = () => true, health }: Props) {
           <StateMark state={state} hidden={live ? undefined : found?.word} />
           {live ? (
             <p>
-              <b>{live.message}</b>
+              {live.reason === 'consumers' ? (
+                <Link
+                  to="/accounts/$account/streams/$stream"
+                  params={{ account, stream: of.stream ?? '' }}
+                  search={{ tab: 'consumers' }}
+                >
+                  <b>{live.message}</b>
+                </Link>
+              ) : (
+                <b>{live.message}</b>
+              )}
             </p>
           ) : null}
           {worst && !live ? <Headline account={account} finding={worst} of={of} /> : null}
@@ -69,6 +79,7 @@ function Headline({ account, finding, of }: { account: string; finding: Finding;
   return (
     <>
       <p title={summary}>
+        {finding.severity === 'info' ? <span aria-hidden="true">Advice: </span> : null}
         {named ? <span className="mono">{target.name}: </span> : null}
         <b>{title}</b>. <span className="ink2 from-desk">{summary}</span>
       </p>

@@ -73,7 +73,9 @@ export const OBJECT_TASKS: ObjectTask[] = [
   { kind: 'stream', ...task('Edit stream', `${STREAM}/edit`, 'edit change retention') },
   {
     kind: 'consumer',
-    ...task('Replay the last hour', CONSUMER, 'replay messages rewind reset move position seek offset', { move: 'hour' }),
+    ...task('Replay the last hour', CONSUMER, 'replay messages rewind reset move position seek offset', {
+      move: 'hour',
+    }),
   },
   { kind: 'consumer', ...task('Skip the backlog', CONSUMER, 'skip backlog', { move: 'end' }) },
   { kind: 'consumer', ...task('Edit consumer', `${CONSUMER}/edit`, 'edit change') },

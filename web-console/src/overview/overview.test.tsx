@@ -40,6 +40,20 @@ it('leads to a page that has the finding and its fix', async () => {
   await screen.findByText('Raise ack_wait to 2 min');
 });
 
+it('leads from a stream to its troubled consumers before there is a finding', async () => {
+  const { api } = renderApp(`/accounts/${IDS.account}/streams/ORDERS?tab=config`, freightState());
+  const health = { state: 'watch', reason: 'consumers', message: 'A consumer needs a look' };
+  api.amend('GET', /findings$/, { data: [] });
+  api.amend('GET', /stream-summaries\/ORDERS$/, { health });
+  expect((await screen.findByText(health.message)).closest('a')?.search).toBe('?tab=consumers');
+});
+
+it('calls advice by that name on its object', async () => {
+  const { api } = renderApp(`/accounts/${IDS.account}/streams/ORDERS/consumers/billing-worker`, freightState());
+  api.amend('GET', /findings$/, { data: [{ ...FINDING, severity: 'info' }] });
+  expect((await screen.findByLabelText('Findings')).textContent).toContain(`Advice: ${FINDING.title}`);
+});
+
 it('marks the bucket of a finding in its list', async () => {
   const { api } = renderApp(`/accounts/${IDS.account}/kv`, freightState());
   const target = { type: 'kv_bucket', name: 'settings', stream: 'KV_settings', id: null };
