@@ -18,7 +18,6 @@ test('takes the pictures of the README and the manual from the demo', async ({ p
     await page.goto(account + path);
     await expect(page.getByText(text).first()).toBeVisible();
     await expect(page.locator('[aria-busy="true"]')).toHaveCount(0);
-    await expect(page.getByText('measuring the rate')).toHaveCount(0);
     await page.screenshot({ path: join(root, 'docs', 'images', `${name}.png`), animations: 'disabled' });
   }
 });

@@ -22,7 +22,6 @@ test('why is this consumer stuck?', async ({ shop }) => {
   const verdict = 'All 3 messages it may hold are unacknowledged';
 
   const { page, answered } = await ask(shop);
-  // The advisor may add a row about the same consumer at any time.
   const look = page.getByRole('row').filter({ hasText: 'ORDERS / invoicing' }).filter({ hasText: verdict });
   await look.getByRole('link').click();
   await expect(page.getByText('It may hold 3 unacknowledged messages, and it has 3.')).toBeVisible();
@@ -38,7 +37,10 @@ test('why is this consumer stuck?', async ({ shop }) => {
   await page.getByRole('navigation').getByRole('link', { name: 'Streams' }).first().click();
   await expect(page.locator('#row-ORDERS')).toContainText(/needs? a look/);
   await page.getByRole('link', { name: 'ORDERS', exact: true }).click();
-  await expect(page.getByRole('group', { name: 'Findings' })).toContainText(/needs? a look/);
+  // Once the shop's orders are five minutes old, the finding is a warning and names the consumer.
+  await expect(page.getByRole('group', { name: 'Findings' })).toContainText(
+    new RegExp(`needs? a look|invoicing: .*${verdict}`),
+  );
   await client.close();
 });
 
