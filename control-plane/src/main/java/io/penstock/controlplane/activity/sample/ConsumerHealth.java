@@ -13,6 +13,9 @@ public final class ConsumerHealth {
     /** A lag from which a consumer is behind. One that is also blocked and has had no ack for so long is at fault. */
     static final Duration LONG_LAG = Duration.ofMinutes(5);
 
+    /** Fewer unacknowledged messages may be a few that always fail, on a quiet stream. */
+    private static final int MANY_UNACKNOWLEDGED = 100;
+
     private ConsumerHealth() {}
 
     public static Health of(ConsumerSample consumer, Instant now) {
@@ -33,7 +36,7 @@ public final class ConsumerHealth {
             return new Health(State.WATCH, reason, "Its connector is not copying");
         }
         return switch (reason) {
-            case "" -> moving(info, behind);
+            case "" -> moving(info, behind, acking);
             case "paused" -> new Health(State.HELD, reason, "Paused");
             case "dead_letter_refused" -> new Health(State.FAULT, reason, "Dead letters are refused");
             case "archive_unavailable" -> new Health(State.FAULT, reason, "The archive cannot be read");
@@ -43,11 +46,7 @@ public final class ConsumerHealth {
                 !behind && expiresSoon(info)
                         ? Health.STEADY
                         : new Health(blocked, reason, info.isPush() ? "Nobody subscribes" : "Nobody is pulling");
-            case "ack_window_full" ->
-                new Health(
-                        blocked,
-                        reason,
-                        "All " + Health.count(info.numAckPending()) + " messages it may hold are unacknowledged");
+            case "ack_window_full" -> new Health(blocked, reason, fullWindow(info));
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
     }
@@ -73,7 +72,18 @@ public final class ConsumerHealth {
         return !info.config().has("durable_name") && threshold > 0 && threshold <= LONG_LAG.toNanos();
     }
 
-    private static Health moving(ConsumerInfo info, boolean behind) {
+    private static String fullWindow(ConsumerInfo info) {
+        long limit = info.config().path("max_ack_pending").asLong();
+        String pending = Health.count(info.numAckPending());
+        return limit > 0 && info.numAckPending() > limit
+                ? pending + " messages are unacknowledged, and its limit is " + Health.count(limit)
+                : "All " + pending + " messages it may hold are unacknowledged";
+    }
+
+    private static Health moving(ConsumerInfo info, boolean behind, boolean acking) {
+        if (behind && !acking && info.numRedelivered() > 0 && info.numAckPending() >= MANY_UNACKNOWLEDGED) {
+            return new Health(State.FAULT, "behind", "Its workers acknowledge nothing");
+        }
         if (behind) {
             return new Health(State.WATCH, "behind", "More than " + LONG_LAG.toMinutes() + " min behind");
         }

@@ -9,9 +9,10 @@ import java.util.Set;
  * messages affected.
  *
  * @param losing whether messages are being dropped or refused
+ * @param advice whether the advisor does not warn of it yet, so that it ranks below warnings
  */
-public record Harm(Health.State state, boolean losing, long messages) implements Comparable<Harm> {
-    public static final Harm NONE = new Harm(Health.State.STEADY, false, 0);
+public record Harm(Health.State state, boolean losing, boolean advice, long messages) implements Comparable<Harm> {
+    public static final Harm NONE = new Harm(Health.State.STEADY, false, false, 0);
 
     /** The health reasons and finding kinds whose faults drop or refuse messages. */
     private static final Set<String> LOSING = Set.of(
@@ -28,11 +29,19 @@ public record Harm(Health.State state, boolean losing, long messages) implements
 
     private static final Comparator<Harm> WORST_FIRST = Comparator.comparing(Harm::state)
             .thenComparing(Harm::losing, Comparator.reverseOrder())
+            .thenComparing(Harm::advice)
             .thenComparing(Harm::messages, Comparator.reverseOrder());
 
     public static Harm of(Health health, long messages) {
         return new Harm(
-                health.state(), health.state() == Health.State.FAULT && LOSING.contains(health.reason()), messages);
+                health.state(),
+                health.state() == Health.State.FAULT && LOSING.contains(health.reason()),
+                false,
+                messages);
+    }
+
+    public Harm asAdvice() {
+        return new Harm(state, losing, state == Health.State.WATCH, messages);
     }
 
     @Override
@@ -44,9 +53,9 @@ public record Harm(Health.State state, boolean losing, long messages) implements
     public String position() {
         int rank = switch (state) {
             case FAULT -> losing ? 0 : 1;
-            case WATCH -> 2;
-            case HELD -> 3;
-            case STEADY -> 4;
+            case WATCH -> advice ? 3 : 2;
+            case HELD -> 4;
+            case STEADY -> 5;
         };
         return String.format(Locale.ROOT, "%d%019d", rank, Long.MAX_VALUE - messages);
     }

@@ -8,6 +8,7 @@ import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.Target;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,21 +29,35 @@ public final class OpenFindings {
 
     private final Map<String, Finding> worst = new HashMap<>();
 
+    /** The targets whose measured health the advisor warns of. */
+    private final Set<String> confirmed = new HashSet<>();
+
     /** @param findings worst first */
     public OpenFindings(List<Finding> findings) {
-        findings.stream()
-                .filter(finding -> finding.severity() != Finding.Severity.INFO)
-                .filter(finding -> finding.target().stream() == null || !MEASURED.contains(finding.kind()))
-                .forEach(finding -> worst.putIfAbsent(finding.target().key(), finding));
+        for (Finding finding : findings) {
+            if (finding.severity() == Finding.Severity.INFO) {
+                continue;
+            }
+            if (finding.target().stream() == null || !MEASURED.contains(finding.kind())) {
+                worst.putIfAbsent(finding.target().key(), finding);
+            } else {
+                confirmed.add(finding.target().key());
+            }
+        }
     }
 
     public Verdict of(ConsumerSummary row) {
-        return of(row.health(), Long.parseLong(row.lagMessages()), Target.ofConsumer(row.streamName(), row.name()));
+        Target target = Target.ofConsumer(row.streamName(), row.name());
+        Harm harm = Harm.of(row.health(), Long.parseLong(row.lagMessages()));
+        return verdict(row.health(), confirmed.contains(target.key()) ? harm : harm.asAdvice(), target);
     }
 
     /** @param waiting the messages that wait for the object */
     public Verdict of(Health measured, long waiting, Target... targets) {
-        Harm harm = Harm.of(measured, waiting);
+        return verdict(measured, Harm.of(measured, waiting), targets);
+    }
+
+    private Verdict verdict(Health measured, Harm harm, Target... targets) {
         return Stream.of(targets)
                 .map(target -> worst.get(target.key()))
                 .filter(finding -> finding != null && finding.harm().compareTo(harm) < 0)

@@ -10,12 +10,15 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.Snapshots;
 import io.penstock.controlplane.activity.sample.StreamHealth;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
+import io.penstock.controlplane.monitoring.summary.OpenFindings;
 import io.penstock.controlplane.testing.SampleOf;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +65,37 @@ class ProblemsTest {
         assertThat(review.entries())
                 .extracting(entry -> entry.finding().harm().position())
                 .isSorted();
+    }
+
+    @Test
+    void listsRankAdviceBelowAWarning() {
+        var blocked = behind(0, "name:'a',num_pending:471", "stall_reason:'ack_window_full'");
+        var sample = account(0, stream("", "", blocked, behind(10, "name:'b',num_pending:1", "")));
+        assertThat(check(sample)).containsExactly("warning consumer_behind b", "info consumer_behind a");
+
+        var open = new OpenFindings(
+                review.entries().stream().map(entry -> entry.finding()).toList());
+        assertThat(Snapshots.between(sample, Optional.empty()).consumers().stream()
+                        .sorted(Comparator.comparing(row -> open.of(row).harm()))
+                        .map(row -> row.name()))
+                .containsExactly("b", "a");
+    }
+
+    @Test
+    void aConsumerThatOnlyRedeliversIsStuck() {
+        assertThat(check(account(0, stream("", "", behind(10, "num_ack_pending:99,num_redelivered:99", "")))))
+                .containsExactly("warning consumer_behind C");
+        assertThat(check(account(60, stream("", "", behind(11, "num_ack_pending:100,num_redelivered:99", "")))))
+                .containsExactly("critical consumer_stuck C");
+    }
+
+    @Test
+    void aLoweredAckLimitIsNotCalledTheNumberPending() {
+        String over = "num_ack_pending:60,config:{max_ack_pending:20}";
+        check(account(0, stream("", "", behind(0, over, "stall_reason:'ack_window_full'"))));
+        assertThat(review.entries())
+                .extracting(entry -> entry.finding().summary())
+                .contains("60 messages are unacknowledged, and its limit is 20.");
     }
 
     @Test
