@@ -57,6 +57,7 @@ var Share = &engine.Kind{
 	Item:         "/v1/shares/{id}",
 	Parent:       Export,
 	ParentAttr:   "export",
+	KnownBy:      "{export}/{target_account}",
 	NameField:    "target_account_id",
 	NameAttr:     "target_account",
 	Identity:     []string{"id"},

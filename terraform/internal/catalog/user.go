@@ -17,6 +17,7 @@ var User = &engine.Kind{
 	Item:         "/v1/users/{id}",
 	Parent:       Account,
 	ParentAttr:   "account",
+	KnownBy:      "{signing_key_group}/{name}",
 	NameField:    "name",
 	Identity:     []string{"id"},
 	CreateSchema: "UserCreate", PatchSchema: "UserPatch", ObjectSchema: "User",

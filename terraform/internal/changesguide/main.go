@@ -28,19 +28,19 @@ and the apply stops if the value turns out to be another one.
 
 ## Replacing a parent
 
-This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource. The plan fails if anything that it would destroy is protected.
+This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource. Protection stops the plan or the apply. Other objections only warn in the plan, because a destroy runs that plan first.
 If the apply fails before the parent goes, its consumers and entries keep their data but leave the state: import them.
 
 | Replaced | Its children |
 |---|---|
 | Stream or bucket | Consumers and entries are replaced in the same apply; a consumer follows a new name only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings, shares and connectors stay; an inbound Kafka connector then needs a reset. |
 | Account, user, export, share, service account | They are replaced in the same apply. |
-| Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan fails. |
-| Project | The plan fails while it has accounts or service accounts. |
+| Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan warns and the apply fails. |
+| Project | The plan warns of its accounts and service accounts. The apply fails while it has accounts. |
 | Schema, notification channel | The apply fails, and keeps it, while a binding or rule uses it. |
 
-Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id fails the plan. One that spells
-out the name fails it or may need another apply, as may one in another state. The plan's warning lists what an account, stream or bucket holds,
+Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id stops the apply, or is lost after a warning. One that spells
+out the name stops it or may need another apply, as may one in another state. The plan's warning lists what an account, stream or bucket holds,
 up to 100 names of each kind. With ` + "`-replace`" + `, Terraform drops it unless another resource is planned later; ` + "`terraform taint`" + ` keeps it.
 `
 

@@ -62,6 +62,8 @@ type Kind struct {
 	Example string
 	// Hidden lets a plan notice that a secret was replaced outside Terraform.
 	Hidden Hidden
+	// KnownBy matches a tainted object to its plan, by configured attributes; default Collection and "/{name}".
+	KnownBy string
 	// Contents are deleted with the object.
 	Contents []Content
 

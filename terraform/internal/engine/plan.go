@@ -27,13 +27,15 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		r.holds(state)
 	}
 	if req.Plan.Raw.IsNull() {
-		r.planDestroy(ctx, state, &resp.Diagnostics)
+		if r.mayDestroy(ctx, state, &resp.Diagnostics) {
+			r.warnOfContents(ctx, state, &resp.Diagnostics)
+		}
 		return
 	}
 	changed := true
 	if state == nil {
 		r.planDefaults(ctx, config, plan, &resp.Diagnostics)
-		r.planNew(ctx, plan, req.Private, &resp.Diagnostics)
+		r.planNew(ctx, plan, resp.Private, &resp.Diagnostics)
 	} else {
 		resp.Diagnostics.Append(r.noteExisting(ctx, config, state, resp.Private)...)
 		plan, _ = kind.Settle(r.kind.Attrs, config, state, plan)
@@ -62,7 +64,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		}
 		if replace {
 			r.openForNew(config, plan)
-			r.planReplacement(ctx, state, plan, &resp.Diagnostics)
+			if r.mayDestroy(ctx, state, &resp.Diagnostics) {
+				r.planReplacement(ctx, state, plan, nil, resp.Private, &resp.Diagnostics)
+			}
 		} else if changed && r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
 			r.noteChange(state)
 			r.tryChange(ctx, config, state, plan, version(ctx, req.Private), &resp.Diagnostics)
@@ -104,16 +108,16 @@ func (r *Resource) openForNew(config, plan kind.Values) {
 
 func (r *Resource) isDefaulted(name string) bool { return name == "organization" || name == "project" }
 
-// planDestroy refuses a destroy at plan time, or names what goes with the object.
-func (r *Resource) planDestroy(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
+// mayDestroy refuses a destroy at plan time.
+func (r *Resource) mayDestroy(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) bool {
 	if !r.ready(diagnostics) {
-		return
+		return false
 	}
-	if err := r.guard(ctx, state); err != nil {
+	err := r.guard(ctx, state)
+	if err != nil {
 		diagnostics.AddError("Refusing to destroy "+r.kind.TypeName(), err.Error())
-		return
 	}
-	r.warnOfContents(ctx, state, diagnostics)
+	return err == nil
 }
 
 // planDefaults fills the provider's organisation and project into a new object.
@@ -161,8 +165,7 @@ func (r *Resource) object(state, plan kind.Values, diagnostics *diag.Diagnostics
 			diagnostics.AddAttributeError(at, "Changed while applying", fmt.Sprintf("`%s` of %s %v was unknown in the plan and is another one now. Plan again.",
 				objection.Path[0], r.kind.TypeName(), state["id"]))
 		case objection.Unsure && r.env.fateOf(state[objection.Path[0]]) == replaced:
-			refused = true
-			diagnostics.AddAttributeError(at, "Refusing to replace "+r.kind.TypeName(), r.kind.cannotFollow(objection.Path[0], state))
+			diagnostics.AddAttributeWarning(at, r.kind.TypeName()+" cannot follow its parent", r.kind.cannotFollow(objection.Path[0], state))
 		case objection.Unsure:
 			diagnostics.AddAttributeWarning(at, "The apply may stop at "+r.kind.TypeName(), fmt.Sprintf(
 				"`%s` of %v is not known until the apply and cannot be changed in place. If it turns out to be another value, the apply stops with an error here.",

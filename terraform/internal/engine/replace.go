@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -14,6 +15,9 @@ import (
 
 // Terraform does not tell a child that its parent is replaced, and a reference by name does not change. But it plans the parent
 // first and in the same process, so the parent leaves notes in the Env.
+//
+// A destroy starts with an ordinary plan, which the provider cannot tell from any other. So an objection to a replacement is a
+// warning in the plan, and an error only in the delete that belongs to that plan.
 
 // Content is a list of objects that the API deletes with their parent.
 type Content struct {
@@ -39,7 +43,9 @@ const (
 	plannedKey = "planned"
 	// withParentKey marks, in a plan's private state, a child that its parent's delete removes.
 	withParentKey = "with_parent"
-	mostNamed     = 100
+	// refusalKey holds, in a plan's private state, the reason why the delete must not run.
+	refusalKey = "refusal"
+	mostNamed  = 100
 )
 
 // fateOf takes an object's key, or the path of one of its Contents.
@@ -59,21 +65,40 @@ func (k *Kind) key(values kind.Values) string {
 	return fmt.Sprint(values["id"])
 }
 
-func (r *Resource) noteFate(values kind.Values, planned fate) {
-	if r.env.Ready() != nil {
-		return
-	}
-	r.env.Note("fate of "+r.kind.key(values), planned)
-	for _, content := range r.kind.Contents {
+// keys lists everything by which a child finds the object.
+func (k *Kind) keys(values kind.Values) []string {
+	keys := []string{k.key(values)}
+	for _, content := range k.Contents {
 		if path, err := Expand(content.Path, values); err == nil {
-			r.env.Note("fate of "+path, planned)
+			keys = append(keys, path)
 		}
+	}
+	return keys
+}
+
+// parentKeys lists the values that may be among the keys of a parent.
+func (k *Kind) parentKeys(values kind.Values) []string {
+	var keys []string
+	if path, err := Expand(k.Collection, values); err == nil {
+		keys = append(keys, path)
+	}
+	for _, a := range k.Attrs {
+		if id, known := values[a.Name].(string); known && a.Change != kind.InPlace && a.Name != k.nameAttr() {
+			keys = append(keys, id)
+		}
+	}
+	return keys
+}
+
+func (r *Resource) noteFate(values kind.Values, planned fate) {
+	for _, key := range r.kind.keys(values) {
+		r.env.Note("fate of "+key, planned)
 	}
 }
 
 // unplannedNote names the note that holds an object between its refresh and its plan.
 func (k *Kind) unplannedNote(values kind.Values) (string, bool) {
-	path, err := Expand(k.Collection+"/{name}", values)
+	path, err := Expand(cmp.Or(k.KnownBy, k.Collection+"/{name}"), values)
 	return "unplanned " + path, err == nil
 }
 
@@ -103,17 +128,10 @@ func (r *Resource) noteExisting(ctx context.Context, config, state kind.Values, 
 func (r *Resource) noteParents(config, state kind.Values) diag.Diagnostics {
 	var diagnostics diag.Diagnostics
 	child := fmt.Sprint(r.kind.TypeName(), " ", state["id"])
-	if path, err := Expand(r.kind.Collection, config); err == nil {
-		r.env.Note("child in "+path, child)
-	}
-	for _, a := range r.kind.Attrs {
-		id, known := config[a.Name].(string)
-		if !known || a.Change == kind.InPlace || a.Name == r.kind.nameAttr() {
-			continue
-		}
-		r.env.Note("child in "+id, child)
-		if r.env.fateOf(id) == replaced {
-			diagnostics.Append(leftBehind(child, id))
+	for _, key := range r.kind.parentKeys(config) {
+		r.env.Note("child in "+key, child)
+		if isID := !strings.HasPrefix(key, "/"); isID && r.env.fateOf(key) == replaced {
+			diagnostics.AddWarning(child+" loses its parent", leftBehind(child, key).Error())
 		}
 	}
 	return diagnostics
@@ -121,43 +139,43 @@ func (r *Resource) noteParents(config, state kind.Values) diag.Diagnostics {
 
 const referToParent = "Make it refer to the parent's resource, without ignore_changes, instead of spelling out the name or id."
 
-func leftBehind(child, parent any) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Refusing to replace a parent", fmt.Sprintf("%v would be lost with %v and not created again. %s", child, parent, referToParent))
+func leftBehind(child, parent any) error {
+	return fmt.Errorf("%v would be lost with %v and not created again. %s", child, parent, referToParent)
 }
 
 // planNew finds out whether an object without a state replaces another. For -replace and replace_triggered_by, Terraform plans
 // twice and passes the private state on. It refreshes a tainted object, and then plans it as new.
-func (r *Resource) planNew(ctx context.Context, plan kind.Values, data private, diagnostics *diag.Diagnostics) {
+func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWriter, diagnostics *diag.Diagnostics) {
 	if r.env.Ready() != nil {
 		return
 	}
 	if old, ok := r.env.Noted("state of " + noted(ctx, data, plannedKey)).(kind.Values); ok {
 		if r.env.fateOf(r.kind.key(old)) != replaced {
-			r.planForced(ctx, old, plan, diagnostics)
+			r.planForced(ctx, old, plan, data, diagnostics)
 		}
 		return
 	}
 	name, _ := r.kind.unplannedNote(plan)
 	if tainted, ok := r.env.Noted(name).(kind.Values); ok {
-		r.planReplacement(ctx, tainted, plan, diagnostics)
+		r.planReplacement(ctx, tainted, plan, r.guard(ctx, tainted), data, diagnostics)
 	} else if r.env.fateOf(r.kind.key(plan)) == kept {
 		r.noteFate(plan, created)
 	}
 }
 
 // planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them. A child that
-// was planned earlier would be lost unannounced, which is an error.
-func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, diagnostics *diag.Diagnostics) {
-	var found diag.Diagnostics
-	r.planReplacement(ctx, state, plan, &found)
-	diagnostics.Append(found.Errors()...)
-	r.env.postpone(found.Warnings())
-	for _, content := range r.kind.Contents {
-		path, _ := Expand(content.Path, state)
-		if child := r.env.Noted("child in " + path); child != nil {
-			diagnostics.Append(leftBehind(child, state["id"]))
+// was planned earlier would be lost unannounced, so it stops the apply.
+func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data privateWriter, diagnostics *diag.Diagnostics) {
+	refusal := r.guard(ctx, state)
+	for _, key := range r.kind.keys(state) {
+		if child := r.env.Noted("child in " + key); child != nil && refusal == nil {
+			refusal = leftBehind(child, state["id"])
 		}
 	}
+	var found diag.Diagnostics
+	r.planReplacement(ctx, state, plan, refusal, data, &found)
+	diagnostics.Append(found.Errors()...)
+	r.env.postpone(found.Warnings())
 }
 
 func (e *Env) postpone(warnings diag.Diagnostics) {
@@ -174,19 +192,37 @@ func (e *Env) takePostponed() diag.Diagnostics {
 	return warnings
 }
 
-// planReplacement runs the guards now, because the apply destroys the children before it reaches their parent.
-func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values, diagnostics *diag.Diagnostics) {
+// planReplacement names what a replacement deletes, or marks it as refused. The caller may have a refusal already. Children inherit
+// it, because the apply destroys them before it reaches their parent.
+func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values, refusal error, data privateWriter, diagnostics *diag.Diagnostics) {
 	r.noteFate(state, replaced)
-	if child := r.env.Noted("child in " + r.kind.key(state)); child != nil {
-		diagnostics.Append(leftBehind(child, state["id"]))
+	if refusal == nil {
+		refusal = r.guardReplacement(ctx, state, plan)
 	}
-	r.planDestroy(ctx, state, diagnostics)
-	if r.kind.GuardReplace == nil || diagnostics.HasError() {
+	if refusal == nil {
+		r.warnOfContents(ctx, state, diagnostics)
 		return
 	}
-	if err := r.kind.GuardReplace(ctx, r.env, state, plan); err != nil {
-		diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), err.Error())
+	for _, key := range r.kind.keys(state) {
+		r.env.Note("refusal of "+key, refusal)
 	}
+	diagnostics.AddWarning("An apply will refuse to replace "+r.kind.TypeName(), refusal.Error())
+	diagnostics.Append(note(ctx, data, refusalKey, refusal.Error())...)
+}
+
+func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values) error {
+	for _, key := range r.kind.parentKeys(state) {
+		if refusal, ok := r.env.Noted("refusal of " + key).(error); ok {
+			return refusal
+		}
+	}
+	if child := r.env.Noted("child in " + r.kind.key(state)); child != nil {
+		return leftBehind(child, state["id"])
+	}
+	if r.kind.GuardReplace == nil {
+		return nil
+	}
+	return r.kind.GuardReplace(ctx, r.env, state, plan)
 }
 
 // parentFate is the fate of the account, stream or bucket with which the API would delete the object.
@@ -204,7 +240,7 @@ func (r *Resource) parentFate(state kind.Values) fate {
 // cannotFollow explains why an object stops the replacement of the parent that an attribute names.
 func (k *Kind) cannotFollow(attr string, state kind.Values) string {
 	a, _ := kind.Find(k.Attrs, attr)
-	text := fmt.Sprintf("This plan replaces the `%s` of %q, which cannot move to the new one. %s", attr, nameOf(state), a.Remedy)
+	text := fmt.Sprintf("This plan replaces the `%s` of %q, which cannot move to the new one. It blocks the delete or is lost with it. %s", attr, nameOf(state), a.Remedy)
 	if k.has("allow_destructive_replace") {
 		text += " Or set allow_destructive_replace = true to replace it too."
 	}

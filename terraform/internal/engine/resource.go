@@ -219,6 +219,13 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if !ok {
 		return
 	}
+	if refusal := noted(ctx, req.Private, refusalKey); refusal != "" {
+		resp.Diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), refusal)
+		// Terraform stores the private state of a failed delete, and these marks hold for one plan only.
+		resp.Diagnostics.Append(note(ctx, resp.Private, refusalKey, "")...)
+		resp.Diagnostics.Append(note(ctx, resp.Private, withParentKey, "")...)
+		return
+	}
 	// If the parent's replacement fails, the child must still have its position or value.
 	if noted(ctx, req.Private, withParentKey) != "" {
 		return

@@ -73,9 +73,88 @@ resource "penstock_role_assignment" "r" {
 	lost := regexp.MustCompile(`penstock_role_assignment\s+ra_\w+\s+would\s+be\s+lost`)
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(config, 1, "", parent)},
-		{Config: f.with(config, 2, "", parent), PlanOnly: true, ExpectError: lost},
-		{Config: f.with(config, 2, "penstock_role_assignment.r", `""`), PlanOnly: true, ExpectError: lost},
-		{Config: f.with(config, 1, "", parent), PlanOnly: true},
+		{Config: f.with(config, 2, "penstock_role_assignment.r", `""`), ExpectError: lost},
+		{Config: f.with(config, 3, "penstock_role_assignment.r", `""`), Destroy: true},
+	}})
+}
+
+func TestATaintedStreamWithDataIsDestroyedButNotReplaced(t *testing.T) {
+	f := serve(t)
+	config := f.with(stream+`
+resource "penstock_consumer" "c" {
+  account = penstock_account.a.id
+  stream  = penstock_stream.s.name
+  name    = "c"
+}
+`, "force_destroy = true")
+	fill := func() { f.Body(f.Find("/streams", "ORDERS"))["state"].(map[string]any)["messages"] = "7" }
+	deletes := func(want int) {
+		if calls := f.Calls("DELETE", "/streams/ORDERS"); len(calls) != want {
+			t.Errorf("got %d deletes of the stream and its consumer, want %d", len(calls), want)
+		}
+	}
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: config},
+		{PreConfig: fill, Taint: []string{"penstock_stream.s"}, Config: config, ExpectError: regexp.MustCompile(`replace_deleted\s+=\s+true`)},
+		{PreConfig: func() { deletes(0) }, Config: config, Destroy: true},
+	}})
+	deletes(2)
+}
+
+func TestTaintedParentsOfChildrenThatCannotFollowAreDestroyed(t *testing.T) {
+	config := serve(t).with(base)
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: config},
+		{Taint: []string{"penstock_project.p", "penstock_signing_key_group.g"}, Config: config, Destroy: true},
+	}})
+}
+
+func TestAChildThatKeepsATaintedParentsIDStopsOnlyTheReplacement(t *testing.T) {
+	const config = base + `
+resource "penstock_account" "b" {
+  project = penstock_project.p.id
+  name    = "other"
+}
+resource "penstock_export" "e" {
+  account = penstock_account.b.id
+  name    = "events"
+  type    = "stream"
+  subject = "events.>"
+}
+resource "penstock_share" "parent" {
+  export         = penstock_export.e.id
+  target_account = penstock_account.a.id
+  depends_on     = [%[1]s]
+}
+resource "penstock_user" "parent" {
+  name              = "parent"
+  signing_key_group = penstock_signing_key_group.g.id
+  depends_on        = [%[1]s]
+}
+resource "terraform_data" "ids" {
+  input = [%[2]s]
+  lifecycle { ignore_changes = [input] }
+}
+resource "penstock_credential" "c" {
+  user           = terraform_data.ids.output[0]
+  store_in_state = true
+}
+resource "penstock_import" "i" {
+  account = penstock_account.a.id
+  name    = "events"
+  type    = "stream"
+  share   = terraform_data.ids.output[1]
+}
+`
+	f := serve(t)
+	parentsFirst := f.with(config, "", "penstock_user.parent.id, penstock_share.parent.id")
+	childrenFirst := f.with(config, "penstock_credential.c, penstock_import.i", `"", ""`)
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: parentsFirst},
+		{Config: childrenFirst},
+		{Taint: []string{"penstock_user.parent", "penstock_share.parent"}, Config: childrenFirst,
+			ExpectError: regexp.MustCompile(`(?s)(would\s+be\s+lost.*){2}`)},
+		{Config: childrenFirst, Destroy: true},
 	}})
 }
 
