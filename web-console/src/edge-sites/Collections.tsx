@@ -60,7 +60,12 @@ export function Collections({ site, status }: { site: EdgeSite; status: EdgeSite
       cellClassName: 'event-reason',
       cell: (row) => <State row={row} connected={status.state === 'connected'} />,
     },
-    { id: 'lag', header: 'Lag', className: 'num', cell: (row) => (row.status ? lagWords(row.status) : '–') },
+    {
+      id: 'lag',
+      header: 'Lag',
+      className: 'num',
+      cell: (row) => <span className="wrap-words">{row.status ? lagWords(row.status) : '–'}</span>,
+    },
     {
       id: 'sequence',
       header: 'Copied up to',
