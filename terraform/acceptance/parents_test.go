@@ -58,9 +58,6 @@ func TestAccChildrenComeBackWithTheirParents(t *testing.T) {
 	f.mustSay(replacing("plan -refresh=false", "project.p"), "replaces the `project`")
 	f.mustSay(replacing("plan -refresh=false", "signing_key_group.g"), "replaces the `signing_key_group`")
 	f.mustRefuse(replacing(apply+" -refresh=false", "kv_bucket.k"), "replace_deleted = true")
-	f.write(strings.NewReplacer("= penstock_stream.s.name", `= "ORDERS"`,
-		`"penstock_stream" "s" {`, `"penstock_stream" "s" {`+"\ndepends_on = [penstock_consumer.pull]").Replace(config))
-	f.mustRefuse(replacing("plan -refresh=false", "stream.s"), "/ORDERS/worker would be lost")
 
 	add(`"penstock_stream" "plain"`, "first_seq = 2\nallow_destructive_replace = true\nforce_destroy = true")
 	add(`"penstock_kv_bucket" "k"`, "replace_deleted = true")

@@ -164,16 +164,16 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 }
 
 // planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them. A child that
-// was planned earlier would be lost unannounced, so it fails the plan. A destroy takes no -replace.
+// was planned earlier would be lost unannounced, so it stops the apply.
 func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data privateWriter, diagnostics *diag.Diagnostics) {
+	refusal := r.guard(ctx, state)
 	for _, key := range r.kind.keys(state) {
-		if child := r.env.Noted("child in " + key); child != nil {
-			diagnostics.AddError("Cannot replace "+r.kind.TypeName(), leftBehind(child, state["id"]).Error())
-			return
+		if child := r.env.Noted("child in " + key); child != nil && refusal == nil {
+			refusal = leftBehind(child, state["id"])
 		}
 	}
 	var found diag.Diagnostics
-	r.planReplacement(ctx, state, plan, r.guard(ctx, state), data, &found)
+	r.planReplacement(ctx, state, plan, refusal, data, &found)
 	diagnostics.Append(found.Errors()...)
 	r.env.postpone(found.Warnings())
 }
