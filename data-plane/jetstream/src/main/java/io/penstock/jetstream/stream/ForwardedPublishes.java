@@ -29,7 +29,8 @@ import java.util.zip.CRC32C;
  * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
  * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
  * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss. The log
- * tells the next leader which direct publishes went first; see {@link MoveArrival}.
+ * tells the next leader which direct publishes went first; see {@link MoveArrival}. A leader that is {@link #untracked}
+ * drops the forwarded publishes that may be duplicates.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
