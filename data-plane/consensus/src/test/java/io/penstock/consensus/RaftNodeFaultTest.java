@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.penstock.consensus.raft.group.RaftLog;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
@@ -239,6 +240,23 @@ class RaftNodeFaultTest {
         deaf.set("");
         rig.commit(3);
         rig.until("the leader to have it", () -> rig.machine(leader).numbers().contains(3L));
+    }
+
+    @Test
+    void catchesUpAFollowerThatCompactedEntriesWhoseAnswersWereNotCounted() {
+        String leader = rig.leader();
+        rig.commit(1);
+        rig.untilAllHave(1);
+        String follower = other(leader);
+        ((RaftLog) rig.node(follower).group).endpoint().withholdVote();
+        for (long number = 2; number <= 5; number++) {
+            rig.commit(number);
+            rig.untilAllHave(number);
+            long applied = rig.log(follower).appliedIndex();
+            rig.on(follower, () -> rig.machine(follower).checkpoint(rig.log(follower)));
+            rig.until("a checkpoint", () -> rig.machine(follower).checkpointed() >= applied);
+        }
+        assertThat(rig.numbers(follower)).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.AppliedEntries;
 import io.penstock.consensus.raft.rpc.AppendLane;
+import io.penstock.consensus.raft.rpc.CompactedPrefix;
 import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.TransferProbe;
 import java.io.IOException;
@@ -157,7 +158,8 @@ public final class GroupEndpoint {
         }
         Replies answers = state.counts() ? replies : replies.learning();
         answers.sendIfAny(engine.handleAppendEntriesRequest(
-                append, new RpcRequestClosure(answers, AppendEntriesResponse.getDefaultInstance())));
+                CompactedPrefix.skip(append, state.marks().last()),
+                new RpcRequestClosure(answers, AppendEntriesResponse.getDefaultInstance())));
     }
 
     void vote(NodeImpl engine, RequestVoteRequest vote, Replies replies) {
