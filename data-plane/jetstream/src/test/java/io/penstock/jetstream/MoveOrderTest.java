@@ -26,6 +26,7 @@ class MoveOrderTest {
     private int sent;
     private boolean withReply = true;
     private boolean noAck;
+    private boolean identical;
 
     private void start(String region) {
         nodes = new TestingNodes(11, region);
@@ -44,7 +45,7 @@ class MoveOrderTest {
                         "s.x",
                         withReply ? "acks." + sent : null,
                         new byte[0],
-                        Integer.toString(sent).getBytes(UTF_8));
+                        Integer.toString(identical ? 0 : sent).getBytes(UTF_8));
         nodes.cluster.run(SECOND / 500);
     }
 
@@ -214,6 +215,19 @@ class MoveOrderTest {
                         .sorted())
                 .isEqualTo(IntStream.rangeClosed(1, sent).boxed().toList());
         assertThat(nodes.stream("S").machine().arrival()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',100", "'',5000", "east,100"})
+    void storesEachOfManyIdenticalPublishes(String region, long sourceLatenessMillis) {
+        identical = true;
+        withReply = false;
+        moveUnderLoad(region, sourceLatenessMillis * SECOND / 1000);
+        publishUntil(() -> !nodes.router.subscribes("n1", "s.x"));
+        publishForASecond();
+        nodes.cluster.run(8 * SECOND);
+
+        assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
     }
 
     @Test

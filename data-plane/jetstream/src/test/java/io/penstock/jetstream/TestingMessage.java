@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.StreamLeaders;
@@ -16,7 +17,8 @@ record TestingMessage(
         Supplier<ReadPause> pauses,
         String account,
         PublishRights rights,
-        StreamLeaders.Admitted admitted)
+        StreamLeaders.Admitted admitted,
+        int moveMark)
         implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
     static final String MANAGEMENT_INBOX = "_INBOX.management";
@@ -33,11 +35,15 @@ record TestingMessage(
             Supplier<ReadPause> pauses,
             String account,
             PublishRights rights) {
-        this(subject, reply, headers, payload, pauses, account, rights, null);
+        this(subject, reply, headers, payload, pauses, account, rights, null, MoveMark.NONE);
     }
 
     TestingMessage with(StreamLeaders.Admitted by) {
-        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, by);
+        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, by, moveMark);
+    }
+
+    TestingMessage marked(int mark) {
+        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, admitted, mark);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,6 +135,15 @@ final class TestingRouter {
             List<Sub> candidates = new ArrayList<>(subs);
             // As with the broker, members of a queue group on the sender's node come first.
             candidates.sort(Comparator.comparing(sub -> !sub.queue.isEmpty() && !sub.node.equals(node)));
+            int mark = MoveMark.NONE;
+            for (Sub sub : candidates) {
+                if (sub.queue.startsWith(MoveMark.QUEUE_PREFIX)
+                        && reaches(node, sub.node)
+                        && Subjects.matches(sub.pattern, route)) {
+                    mark = MoveMark.with(mark, sub.queue);
+                    queues.add(sub.queue);
+                }
+            }
             for (Sub sub : candidates) {
                 if (!reaches(node, sub.node)
                         || !Subjects.matches(sub.pattern, route)
@@ -141,7 +151,7 @@ final class TestingRouter {
                     continue;
                 }
                 any = true;
-                sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload));
+                sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload).marked(mark));
             }
             return any;
         }

@@ -164,6 +164,32 @@ class PausesWireTest {
         }
     }
 
+    @Test
+    void aMoveStoresEachOfManyIdenticalPublishesWithoutAcks() throws Exception {
+        try (TestingClient client = TestingClient.connect(nodes.node(0), "a");
+                TestingClient other = TestingClient.connect(nodes.node(1), "a")) {
+            client.stream("SAME", "'num_replicas':1,'no_ack':true");
+            TestingClient.eventually()
+                    .until(() -> other.attempt("STREAM.INFO.SAME").has("state"));
+            var moved = CompletableFuture.runAsync(() -> {
+                for (int replicas : List.of(3, 1, 3)) {
+                    client.require(
+                            "STREAM.UPDATE.SAME", "{'name':'SAME','no_ack':true,'num_replicas':" + replicas + "}");
+                    nodes.awaitWhole(0, "SAME", replicas);
+                }
+            });
+            long sent = 0;
+            // The source of the last move still listens for a moment.
+            for (int after = 0; after < 1_000; after += moved.isDone() ? 1 : 0) {
+                (sent++ % 2 == 0 ? client : other).nats().publish("SAME", new byte[1]);
+                TimeUnit.MILLISECONDS.sleep(1); // tidy: allowed, paces the load
+            }
+            moved.get();
+
+            client.awaitMessages("SAME", sent);
+        }
+    }
+
     private long resent(int node) throws Exception {
         return nodes.node(node)
                 .get("metrics")

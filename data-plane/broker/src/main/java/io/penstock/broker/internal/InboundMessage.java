@@ -53,6 +53,11 @@ public interface InboundMessage {
         return null;
     }
 
+    /** See {@link MoveMark}. */
+    default int moveMark() {
+        return MoveMark.NONE;
+    }
+
     /** Whether it came over a leaf link of which this node is the spoke. */
     default boolean isFromHub() {
         return false;

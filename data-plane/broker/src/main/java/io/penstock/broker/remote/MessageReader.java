@@ -4,6 +4,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.resend.MarkedMessages;
 import io.penstock.broker.resend.ResendMark;
 import io.penstock.broker.route.RouteParser;
@@ -110,7 +111,10 @@ public final class MessageReader {
                         message.contentLength(),
                         message.tailOffset());
         for (int i = firstQueue; i <= lastQueue; i++) {
-            if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)) {
+            int move = MoveMark.decode(bytes, message.queueOffset(i), message.queueLength(i));
+            if (move != MoveMark.NONE) {
+                envelope.setMoveMark(move);
+            } else if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)) {
                 envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
             }
         }

@@ -1,5 +1,6 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.region.RegionSubjects;
@@ -42,7 +43,11 @@ final class DeliveryPlan {
 
     Object streamVersion;
 
-    private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes, LeafPlan.Link[] links) {
+    /** The encoded {@link MoveMark}; null unless a stream that takes the subject is moving. */
+    final byte[] moveMark;
+
+    private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes, LeafPlan.Link[] links, int moveMark) {
+        this.moveMark = moveMark == MoveMark.NONE ? null : MoveMark.encode(moveMark);
         this.links = links;
         this.plain = plain;
         this.groups = groups;
@@ -134,12 +139,12 @@ final class DeliveryPlan {
     static DeliveryPlan of(
             RoutingAccount account, SubjectTree.Match<SubscriptionEntry> match, byte[] bytes, int offset, int length) {
         if (match.isEmpty()) {
-            return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
+            return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
         if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
             return new DeliveryPlan(
-                    new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
+                    new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
         String subject = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
         Builder builder = new Builder(account, subject);
@@ -176,6 +181,8 @@ final class DeliveryPlan {
         /** Null until a subscription concerns a leaf link. */
         private LeafPlan leaves;
 
+        private int moveMark = MoveMark.NONE;
+
         Builder(RoutingAccount account, String subject) {
             this.account = account;
             this.subject = subject;
@@ -210,6 +217,10 @@ final class DeliveryPlan {
 
         void member(SubscriptionEntry sub) {
             if (isKeptFrom(sub)) {
+                return;
+            }
+            if (sub.queue().startsWith(MoveMark.QUEUE_PREFIX)) {
+                moveMark = MoveMark.with(moveMark, sub.queue());
                 return;
             }
             if (sub.target() instanceof SubscriptionTarget.Remote remote) {
@@ -301,7 +312,8 @@ final class DeliveryPlan {
                     plain.toArray(NO_HOPS),
                     groups.toArray(NO_GROUPS),
                     nodes.toArray(NO_NODES),
-                    leaves == null ? LeafPlan.NO_LINKS : leaves.links());
+                    leaves == null ? LeafPlan.NO_LINKS : leaves.links(),
+                    moveMark);
         }
 
         private Group group(String name, List<Hop> hops, int[] byNode) {

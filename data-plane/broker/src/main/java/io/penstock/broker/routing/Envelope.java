@@ -6,6 +6,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.StreamLeaders;
@@ -55,6 +56,7 @@ public final class Envelope implements RoutedMessage {
     /** See {@link Recipient}. */
     private long recipient;
 
+    private int moveMark;
     private int subjectHash;
     private String subjectText;
 
@@ -108,6 +110,7 @@ public final class Envelope implements RoutedMessage {
         fromRegion = false;
         broken = false;
         hiddenReplyLength = 0;
+        moveMark = MoveMark.NONE;
         shown.clear();
         queues.clear();
         leafCluster.clear();
@@ -232,6 +235,7 @@ public final class Envelope implements RoutedMessage {
         mapped = from.mapped;
         fromRegion = from.fromRegion;
         hidden = from.hidden;
+        moveMark = from.moveMark;
         broken = from.broken;
         subject.set(from.subject);
         subjectHash = from.subjectHash;
@@ -289,6 +293,15 @@ public final class Envelope implements RoutedMessage {
     @Override
     public StreamLeaders.Admitted admitted() {
         return admitted;
+    }
+
+    @Override
+    public int moveMark() {
+        return moveMark;
+    }
+
+    public void setMoveMark(int mark) {
+        moveMark = mark;
     }
 
     public Origin source() {
@@ -546,6 +559,7 @@ public final class Envelope implements RoutedMessage {
             next.forwarded = true;
             next.leafCluster.clear();
             next.fromRegion = false;
+            next.moveMark = MoveMark.NONE;
             if (relayedAs == null) {
                 next.shown.clear();
                 next.setAuthority(authority == Authority.FOREIGN_ACK ? Authority.COMMAND : authority);

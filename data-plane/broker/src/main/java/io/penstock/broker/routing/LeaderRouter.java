@@ -123,7 +123,7 @@ public final class LeaderRouter {
      */
     public boolean toOthers(Envelope message, Target stream, byte[] mark, RemoteServer leader, byte[] leaderMark) {
         DeliveryPlan plan = plan(message);
-        if (!Router.prepare(message)) {
+        if (!Router.prepare(message, plan)) {
             return false;
         }
         int reached = deliverHere(message, plan, stream, false);
@@ -159,7 +159,7 @@ public final class LeaderRouter {
      */
     public boolean toJetStream(Envelope message, Target stream, byte[] mark) {
         DeliveryPlan plan = plan(message);
-        if (!Router.prepare(message)) {
+        if (!Router.prepare(message, plan)) {
             return false;
         }
         boolean reached = deliverHere(message, plan, stream, true) > 0;
@@ -176,7 +176,7 @@ public final class LeaderRouter {
     public void toLocalLeader(Envelope message, StreamLeaders.Admitted admitted) {
         DeliveryPlan plan = plan(message);
         int receivers = 0;
-        if (Router.prepare(message)) {
+        if (Router.prepare(message, plan)) {
             message.admitted = admitted;
             try {
                 receivers = deliver(message, plan.plain, true);

@@ -1,5 +1,7 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
@@ -94,7 +96,7 @@ public final class Router {
     }
 
     /** Readies a message for its receivers. Returns false if it may reach nobody. */
-    static boolean prepare(Envelope message) {
+    static boolean prepare(Envelope message, DeliveryPlan plan) {
         SystemSubjects.Use use = SystemSubjects.use(message.account(), message.subjectSlice());
         if (use != SystemSubjects.Use.ORDINARY && !SystemSubjects.maySend(message, use)) {
             return false;
@@ -102,14 +104,30 @@ public final class Router {
         message.setHidden(use.isHidden() || ManagementSubjects.isHidden(message));
         message.hideStreamReply();
         message.choices().clear();
+        if (plan.moveMark != null) {
+            markMove(message, plan);
+        }
         if (message.trace() != null && !message.isHidden()) {
             TraceSteps.denied(message);
         }
         return true;
     }
 
+    /** Marks a message on the node where it enters the cluster. */
+    private static void markMove(Envelope message, DeliveryPlan plan) {
+        if (message.cameOverRoute()) {
+            return;
+        }
+        message.setMoveMark(MoveMark.decode(plan.moveMark, 0, plan.moveMark.length));
+        for (int i = 0; i < plan.nodes.length; i++) {
+            if (plan.nodes[i].server().kind() == ConnectionKind.ROUTER && wantsAll(plan.nodes[i], message)) {
+                message.choices().add(i, plan.moveMark);
+            }
+        }
+    }
+
     private int deliverAll(Envelope message, DeliveryPlan plan) {
-        if (!prepare(message)) {
+        if (!prepare(message, plan)) {
             return 0;
         }
         int receivers = 0;

@@ -79,7 +79,9 @@ public enum ClusterFeature {
     /** Origins record their deletions, and standbys record which staged messages a promotion keeps. */
     CUTS_V2(13),
     /** A standby records the cut whose staged messages a promotion keeps. This replaces the record of version 14. */
-    KEPT_CUTS(15);
+    KEPT_CUTS(15),
+    /** The publishes that a move's source forwards carry the mark of the publisher's node. */
+    MOVE_MARKS(16);
 
     private final int version;
 

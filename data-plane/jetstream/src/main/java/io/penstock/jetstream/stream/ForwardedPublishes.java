@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.resend.MoveArrival;
 import io.penstock.jetstream.state.resend.MoveArrival.Step;
@@ -23,7 +24,7 @@ import java.util.zip.CRC32C;
 /**
  * A stream that has just come from another group. For a moment the leaders of both hear what is published: the one before
  * passes on what it heard, and what came here straight too is taken once. The two are told to be one by subject, reply
- * subject, headers and payload. Owned by the loop.
+ * subject, headers, payload and {@link MoveMark}. Owned by the loop.
  *
  * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
  * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
@@ -44,6 +45,11 @@ public final class ForwardedPublishes {
 
     /** The hold ends when the source forwards nothing for this long, because it may have died. */
     private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
+
+    /** The flags of a forwarded publish. */
+    private static final int EARLY = 1;
+
+    private static final int MARKED = 2;
 
     private final GroupLoop loop;
     private final Consumer<byte[]> log;
@@ -67,6 +73,9 @@ public final class ForwardedPublishes {
 
     /** Completes when the hold ends. */
     private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    /** Whether a direct publish found {@link #balance} full. */
+    private boolean overflowed;
 
     private boolean sourceCaughtUp;
 
@@ -113,6 +122,9 @@ public final class ForwardedPublishes {
     }
 
     private void log(Step step, long hash) {
+        if (overflowed) {
+            return;
+        }
         if (!logged || (step != Step.OVERTAKEN && !untracked)) {
             logged = true;
             log.accept(untracked ? MoveArrival.encodeEnd() : step.encode(hash));
@@ -218,7 +230,11 @@ public final class ForwardedPublishes {
     private boolean isNew(PublishCommand forwarded) {
         long hash = hash(forwarded);
         ArrayDeque<PublishCommand> copies = heldByHash.get(hash);
-        boolean first = counts(hash, -1);
+        // A marked publish was also sent here, so it is a copy even if it could not be counted.
+        boolean uncounted = overflowed
+                && (copies != null || forwarded.moveMark() != MoveMark.NONE)
+                && balance.getOrDefault(hash, 0) <= 0;
+        boolean first = !uncounted && counts(hash, -1);
         if (copies == null) {
             if (!first) {
                 log(Step.MATCHED, hash);
@@ -235,7 +251,7 @@ public final class ForwardedPublishes {
         return false;
     }
 
-    /** Hashes subject, reply subject, headers and payload. The result is in the log, so the function must not change. */
+    /** Hashes subject, reply subject, headers, payload and mark. The result is in the log, so the function must not change. */
     private static long hash(PublishCommand command) {
         byte[] head = new ByteWriter(128)
                 .latin(command.subject())
@@ -246,7 +262,7 @@ public final class ForwardedPublishes {
         CRC32C crc = new CRC32C();
         crc.update(head);
         crc.update(record, command.payloadOffset(), command.payloadLength());
-        int hash = Arrays.hashCode(head);
+        int hash = Arrays.hashCode(head) + command.moveMark();
         for (int i = command.payloadOffset(); i < record.length; i++) {
             hash = 31 * hash + record[i];
         }
@@ -256,6 +272,10 @@ public final class ForwardedPublishes {
     private boolean counts(long hash, int step) {
         int before = balance.getOrDefault(hash, 0);
         if (before == 0 && balance.size() >= MOST) {
+            if (step > 0 && !overflowed) {
+                overflowed = true;
+                log.accept(MoveArrival.encodeEnd());
+            }
             return true;
         }
         if (before + step == 0) {
@@ -271,7 +291,12 @@ public final class ForwardedPublishes {
     /** Encodes a message for {@link #passedOn}. */
     public static void write(ByteWriter out, PublishCommand command) {
         byte[] record = command.record();
-        out.bool(command.early()).latin(command.subject()).bool(command.reply() != null);
+        boolean marked = command.moveMark() != MoveMark.NONE;
+        out.u8((command.early() ? EARLY : 0) | (marked ? MARKED : 0));
+        if (marked) {
+            out.int32(command.moveMark());
+        }
+        out.latin(command.subject()).bool(command.reply() != null);
         if (command.reply() != null) {
             out.latin(command.reply());
         }
@@ -292,10 +317,12 @@ public final class ForwardedPublishes {
             PublishReplies replies) {
         boolean last = in.bool();
         while (in.hasMore()) {
-            boolean early = in.bool();
+            int flags = in.u8();
+            boolean early = (flags & EARLY) != 0;
+            int mark = (flags & MARKED) == 0 ? MoveMark.NONE : in.int32();
             String subject = in.latin();
             String reply = in.bool() ? in.latin() : null;
-            PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
+            PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block(), mark));
             if (overtaken && replies.wanted(reply)) {
                 // A publish that may also have arrived directly gets no refusal, because that copy may be stored.
                 if (early || regional) {
@@ -317,7 +344,8 @@ public final class ForwardedPublishes {
         }
     }
 
-    record Passed(String subject, String reply, byte[] headers, byte[] payload) implements InboundMessage {
+    record Passed(String subject, String reply, byte[] headers, byte[] payload, int moveMark)
+            implements InboundMessage {
         @Override
         public int headersLength() {
             return headers.length;

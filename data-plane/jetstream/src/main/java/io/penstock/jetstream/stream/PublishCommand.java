@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.ManagementSubjects;
@@ -99,6 +100,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     private Stage stage = Stage.ARRIVAL;
 
     private boolean early;
+    private int moveMark;
 
     /** Whether it went ahead of its forwarded copy in a move, and the log does not say so yet. */
     private boolean wentAhead;
@@ -132,6 +134,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         this.arrival = arrival;
         this.subject = message.subject();
         this.reply = message.reply();
+        this.moveMark = message.moveMark();
         this.trace = message.headersLength() == 0 ? null : message.traceStream(stream.name());
         this.record = record;
         this.headersOffset = headersOffset;
@@ -181,6 +184,15 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
                 new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt, producer);
         command.trimmed = trimmed != null;
         return command;
+    }
+
+    /** See {@link MoveMark}. */
+    int moveMark() {
+        return moveMark;
+    }
+
+    void dropMoveMark() {
+        moveMark = MoveMark.NONE;
     }
 
     /** Writes what precedes the body of a publish's record. */

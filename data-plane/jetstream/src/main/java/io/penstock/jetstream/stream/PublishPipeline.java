@@ -1,7 +1,9 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.RegionWatch;
 import io.penstock.jetstream.account.RemoteStreams;
@@ -21,16 +23,19 @@ import io.penstock.jetstream.stream.PublishCommand.Stage;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.schedule.TimeZones;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Takes what is published to one stream through the ingest bound and each {@link Stage} to the {@link StreamWriter}.
@@ -53,6 +58,9 @@ final class PublishPipeline {
 
     /** What the group before may have heard as well; null when there is no such group. */
     private ForwardedPublishes arrival;
+
+    /** Has the nodes mark publishes during an {@link #arrival}; else null. */
+    private Interest moveQueue;
 
     private boolean tookDirectPublish;
 
@@ -159,6 +167,9 @@ final class PublishPipeline {
     private Progress arrive(PublishCommand command) {
         if (!ownership.heardElsewhere()) {
             command.cameEarly();
+        }
+        if (command.moveMark() != MoveMark.NONE && !usesMoveMarks()) {
+            command.dropMoveMark();
         }
         tookDirectPublish = true;
         return arrival == null ? Progress.PASS : arrival.admit(command);
@@ -347,10 +358,30 @@ final class PublishPipeline {
             if (logged != null) {
                 arrival.resume(logged);
             }
+            writer.group().loopContext().defer(this::joinMoveQueue);
         }
         if (imported) {
             arrival.hold();
         }
+    }
+
+    private boolean usesMoveMarks() {
+        return writer.group().clustered()
+                && !writer.account().loopContext().regional()
+                && writer.group().assignments().supports(ClusterFeature.MOVE_MARKS);
+    }
+
+    /** Runs after the stream has subscribed, so that every marked publish reaches it. */
+    private void joinMoveQueue() {
+        if (arrival == null || closed || writer.account().client() == null || !usesMoveMarks()) {
+            return;
+        }
+        if (moveQueue == null) {
+            String id = writer.machine().generation() + "_" + loop.now();
+            moveQueue = new Interest(writer.account(), writer.group(), MoveMark.QUEUE_PREFIX + NatsHash.of(id));
+        }
+        moveQueue.only(writer.machine().config().subjects().stream()
+                .collect(Collectors.toMap(Subjects::fromUtf8, _ -> _ -> {})));
     }
 
     private void logArrival(byte[] change) {
@@ -375,6 +406,10 @@ final class PublishPipeline {
             }
             arrival.close();
             arrival = null;
+        }
+        if (moveQueue != null) {
+            moveQueue.none();
+            moveQueue = null;
         }
     }
 
@@ -413,6 +448,9 @@ final class PublishPipeline {
 
     void reconfigured() {
         regionsChanged();
+        if (arrival != null) {
+            writer.group().loopContext().defer(this::joinMoveQueue);
+        }
         writer.replies().reconfigured();
         quota.reconfigured();
         if (!writer.machine().config().allowBatched()) {
@@ -448,8 +486,8 @@ final class PublishPipeline {
             fastBatches.restore(entry);
             return;
         }
-        PublishCommand command =
-                command(new ForwardedPublishes.Passed(entry.latin(), null, entry.block(), entry.block()));
+        PublishCommand command = command(
+                new ForwardedPublishes.Passed(entry.latin(), null, entry.block(), entry.block(), MoveMark.NONE));
         // The former leader has checked the schema and answered. The message needs its quota again.
         command.resumeAt(Stage.QUOTA);
         writer.ingest().force(command.cost());
