@@ -98,7 +98,7 @@ class KeyedDeliveryTest {
     @Test
     void passesOverABlockedKeyUpToItsBound() {
         worker.put(KEYED + ",\"max_ack_pending\":5");
-        publish(Collections.nCopies(KeyOrder.MOST_HELD, "a").toArray(String[]::new));
+        publish(Collections.nCopies(KeyOrder.MOST_WAITING, "a").toArray(String[]::new));
         publish("b", "a", "c");
         Inbox inbox = node.inbox();
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.subject, "9");

@@ -87,7 +87,7 @@ public final class ConsumerLeader {
                 order.catchUp(allowance);
             }
             boolean handsOver = context.handingOver().getAsBoolean() && ConsumerRules.counts(config());
-            if (!context.held().getAsBoolean() && !context.account().suspended() && !handsOver) {
+            if (!context.moving().getAsBoolean() && !context.account().suspended() && !handsOver) {
                 if (live().deadLetters() != null) {
                     deadLetters().wake();
                 }
@@ -292,7 +292,7 @@ public final class ConsumerLeader {
         lastUsed = context.loop().steady();
         long key = ack.key(live());
         PendingSet.Entry entry = live().pending().get(key);
-        if (entry == null ? key > live().deliveredStream() : entry.held()) {
+        if (entry == null ? key > live().deliveredStream() : entry.waiting()) {
             // Delivered by a life of this server that did not get to write it down: it will be delivered again.
             // An answer would promise that it is not.
             return;
@@ -322,7 +322,7 @@ public final class ConsumerLeader {
 
     /** Under ack policy flow_control, the answer's headers acknowledge everything up to a stream sequence. */
     public void answerFlowControl(String subject, byte[] headers) {
-        if (context.held().getAsBoolean() && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
+        if (context.moving().getAsBoolean() && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             return;
         }
         if (delivery.answerFlowControl(subject) && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {

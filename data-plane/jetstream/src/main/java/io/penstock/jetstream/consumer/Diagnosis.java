@@ -70,10 +70,10 @@ record Diagnosis(
                     "ack_window_full",
                     count(live.ackPending(), "message") + " not acknowledged, and " + noMemory.description());
         }
-        if (undelivered > live.pending().held() && delivery.holdsTooMany()) {
+        if (undelivered > live.pending().waiting() && delivery.tooManyWaiting()) {
             return new Stall(
                     "keys_blocked",
-                    count(live.pending().held(), "message")
+                    count(live.pending().waiting(), "message")
                             + " wait for earlier ones of their keys, and no more can be passed over");
         }
         if (undelivered == 0 && matchesNothing()) {
@@ -128,7 +128,7 @@ record Diagnosis(
                 entry.consumerSequence(),
                 subject == null ? "" : Subjects.toUtf8(subject),
                 entry.deliveries(),
-                entry.held() ? null : GoTime.instant(context.loop().now() - Math.max(0, age)),
+                entry.waiting() ? null : GoTime.instant(context.loop().now() - Math.max(0, age)),
                 stateOf(entry),
                 redriven != null);
     }
@@ -137,7 +137,7 @@ record Diagnosis(
         if (entry.dead()) {
             return "awaiting_dead_letter";
         }
-        if (entry.held()) {
+        if (entry.waiting()) {
             return acks.order().isBlocked(entry.streamSequence()) ? "awaiting_key" : "awaiting_delivery";
         }
         if (entry.queued() && acks.order() != null && !acks.order().mayRedeliver(entry.streamSequence())) {

@@ -112,7 +112,7 @@ final class InactivityTimers {
     boolean evict() {
         // Under another retention, messages would go with their consumer.
         if (context.machine().config().retention() != RetentionPolicy.LIMITS
-                || context.held().getAsBoolean()) {
+                || context.moving().getAsBoolean()) {
             return false;
         }
         int checks = Math.min(readers.size(), CHECKED_PER_EVICTION);

@@ -60,10 +60,10 @@ public final class LedConsumers implements StreamEvents {
     /** Counts the passes over all consumers; a pass ends when a later one has begun. */
     private int passes;
 
-    /** @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged */
-    public LedConsumers(ConsumerGroup group, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+    /** @param moving whether the stream is on its way to another group, so that nothing is delivered or acknowledged */
+    public LedConsumers(ConsumerGroup group, AccountContext account, StreamMachine machine, BooleanSupplier moving) {
         this.standby = new Standby(account, machine);
-        this.context = new ConsumerContext(group, account, machine, held, standby::handingOver);
+        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
@@ -476,7 +476,7 @@ public final class LedConsumers implements StreamEvents {
 
     /** The consumer of this name, made active; null when there is none, or nothing can be changed here now. */
     public ConsumerLeader activated(String name) {
-        if (!serving || context.held().getAsBoolean() || committed(name) == null || isStandby(name)) {
+        if (!serving || context.moving().getAsBoolean() || committed(name) == null || isStandby(name)) {
             return null;
         }
         ConsumerLeader leader = active.get(name);
@@ -551,7 +551,7 @@ public final class LedConsumers implements StreamEvents {
         @Override
         public void acknowledge(
                 String consumer, AckSubject ack, String reply, long recipient, byte[] body, boolean leafLinked) {
-            if (serving && !context.held().getAsBoolean() && !isStandby(consumer)) {
+            if (serving && !context.moving().getAsBoolean() && !isStandby(consumer)) {
                 ConsumerLeader leader = active.get(consumer);
                 leader = leader == null ? activate(machine.consumer(consumer)) : leader;
                 leader.acknowledge(ack, reply, recipient, body, leafLinked);

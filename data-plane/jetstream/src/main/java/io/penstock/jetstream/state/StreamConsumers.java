@@ -237,8 +237,8 @@ final class StreamConsumers {
                 consumer.defer(sequence, now + in.varint());
             }
             case ConsumerOps.SKIP -> consumer.skipTo(consumer.deliveredStream() + in.varint());
-            case ConsumerOps.HOLD -> consumer.hold(consumer.deliveredStream() + in.varint());
-            case ConsumerOps.DELIVER_HELD -> consumer.deliverHeld(in.varint(), now, now + consumer.ackWait(1));
+            case ConsumerOps.PASS_OVER -> consumer.passOver(consumer.deliveredStream() + in.varint());
+            case ConsumerOps.DELIVER_WAITING -> consumer.deliverWaiting(in.varint(), now, now + consumer.ackWait(1));
             default -> DeadLetterOps.apply(consumer, op, in, retention::acknowledged);
         }
     }

@@ -38,10 +38,10 @@ class ConsumerEntryTest {
         ConsumerState before = new ConsumerState(1, "C", NOW, CONFIG);
         before.startAt(1);
         before.deliver(1, NOW, NOW);
-        before.hold(2);
+        before.passOver(2);
         before.deliver(3, NOW, NOW);
-        before.hold(4);
-        before.deliverHeld(2, NOW, NOW);
+        before.passOver(4);
+        before.deliverWaiting(2, NOW, NOW);
         apply(before, DeadLetterOps.producer(7));
         apply(before, DeadLetterOps.giveUp(3, DeadLetter.Reason.TERMINATED, "größer"));
         apply(
@@ -58,8 +58,8 @@ class ConsumerEntryTest {
                 ConsumerEntry.read(ConsumerEntry.write(before, NOW)).progress().within(4, AckPolicy.EXPLICIT));
 
         assertThat(Stream.iterate(after.pending().first(), Objects::nonNull, PendingSet.Entry::next)
-                        .map(e -> e.streamSequence() + (e.held() ? " held" : e.dead() ? " dead" : "")))
-                .containsExactly("1", "2", "3 dead", "4 held", key + " held");
+                        .map(e -> e.streamSequence() + (e.waiting() ? " waiting" : e.dead() ? " dead" : "")))
+                .containsExactly("1", "2", "3 dead", "4 waiting", key + " waiting");
         assertThat(after.deadLetters().waiting())
                 .containsExactly(new DeadLetter(1, 3, DeadLetter.Reason.TERMINATED, "größer"));
         assertThat(after.redriven(key)).usingRecursiveComparison().isEqualTo(redriven);

@@ -48,7 +48,7 @@ public final class AckProcessor {
     /** Null until something is counted. */
     private AckCounts counts;
 
-    /** Null while no message is or can be held. */
+    /** Null while no message waits or can wait for its key. */
     private KeyOrder order;
 
     /** Null until an ack may be meant for another domain. */
@@ -98,7 +98,7 @@ public final class AckProcessor {
         times = null;
     }
 
-    /** The held messages are checked against the new filter before any of them goes out. */
+    /** The waiting messages are checked against the new filter before any of them goes out. */
     public void filterChanged() {
         dropOrder();
     }
@@ -124,10 +124,10 @@ public final class AckProcessor {
         cumulative.drop();
     }
 
-    /** The order of the held messages; null when the consumer has no key token and holds none. */
+    /** The order of the waiting messages; null when the consumer has no key token and none waits. */
     public KeyOrder order() {
         int token = progress.features().keyToken();
-        boolean needed = token > 0 || pending().held() > 0;
+        boolean needed = token > 0 || pending().waiting() > 0;
         if (order != null && (!needed || order.keyToken() != token)) {
             dropOrder();
         }
@@ -213,7 +213,7 @@ public final class AckProcessor {
         }
         long before = Math.min(answered.consumerSequence(), ack.consumerSequence());
         for (PendingSet.Entry e = pending().from(RedrivenMessage.FIRST_KEY);
-                e != null && !e.held() && e.consumerSequence() < before;
+                e != null && !e.waiting() && e.consumerSequence() < before;
                 e = e.next()) {
             if (!e.dead() && progress.ack(e.streamSequence())) {
                 counts().acked(1);
@@ -468,12 +468,12 @@ public final class AckProcessor {
         }
     }
 
-    /** The held message to hand out next; null when none may go or the allowance is used up. */
-    public PendingSet.Entry nextHeld(KeyOrder held, Allowance allowance) {
-        for (long sequence = held.nextReady(); sequence != 0 && allowance.remains(); sequence = held.nextReady()) {
+    /** The waiting message to hand out next; null when none may go or the allowance is used up. */
+    public PendingSet.Entry nextWaiting(KeyOrder keys, Allowance allowance) {
+        for (long sequence = keys.nextReady(); sequence != 0 && allowance.remains(); sequence = keys.nextReady()) {
             PendingSet.Entry entry = pending().get(sequence);
             if (entry == null) {
-                held.finished(sequence);
+                keys.finished(sequence);
             } else if (progress.exists(sequence)) {
                 return entry;
             } else {
@@ -484,13 +484,13 @@ public final class AckProcessor {
         return null;
     }
 
-    /** The entry that {@link #nextRedelivery} or {@link #nextHeld} answered went out. */
+    /** The entry that {@link #nextRedelivery} or {@link #nextWaiting} answered went out. */
     public void delivered(PendingSet.Entry entry, long now) {
         if (order != null) {
             order.delivered(entry.streamSequence());
         }
-        if (entry.held()) {
-            deadlines.watch(progress.deliverHeld(entry.streamSequence(), now));
+        if (entry.waiting()) {
+            deadlines.watch(progress.deliverWaiting(entry.streamSequence(), now));
             return;
         }
         counts().redelivered();
@@ -512,8 +512,8 @@ public final class AckProcessor {
     }
 
     /** A new message waits for the earlier ones of its key. */
-    public void hold(long sequence, String subject) {
-        progress.hold(sequence);
+    public void passOver(long sequence, String subject) {
+        progress.passOver(sequence);
         order.reached(sequence, subject, true);
     }
 
@@ -532,7 +532,7 @@ public final class AckProcessor {
         if (entry.dead()) {
             return;
         }
-        if (!entry.held()) {
+        if (!entry.waiting()) {
             reportTerminated(entry, reason);
         }
         progress.ack(entry.streamSequence());

@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Decides when the held messages of one consumer may go. With a key token, each key has one message in flight and the others
- * follow in order. Without one, only redriven messages are held, and they may go at once. The keys are not part of the
+ * Decides when the waiting messages of one consumer may go. With a key token, each key has one message in flight and the others
+ * follow in order. Without one, only redriven messages are waiting, and they may go at once. The keys are not part of the
  * replicated state: a new leader reads them from the subjects of the pending messages. Owned by the loop.
  */
 public final class KeyOrder {
     /** A consumer passes over at most so many messages whose keys are taken. Then it waits. */
-    public static final int MOST_HELD = 16_384;
+    public static final int MOST_WAITING = 16_384;
 
     private static final int MESSAGE_BYTES = 72;
     private static final int KEY_BYTES = 270;
@@ -32,7 +32,7 @@ public final class KeyOrder {
     /** The pending messages of one key. */
     private static final class Lane {
         private final String key;
-        private final TreeSet<Long> held = new TreeSet<>();
+        private final TreeSet<Long> waiting = new TreeSet<>();
         /** Messages that wait for a redelivery. There are several only if they went out before the key token was set. */
         private final TreeSet<Long> returned = new TreeSet<>();
 
@@ -51,7 +51,7 @@ public final class KeyOrder {
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Long2ObjectHashMap<Lane> laneOf = new Long2ObjectHashMap<>();
 
-    /** The first held message of each key that has none in flight. */
+    /** The first waiting message of each key that has none in flight. */
     private final TreeSet<Long> ready = new TreeSet<>();
 
     /** The pending messages below this sequence are known here. */
@@ -92,11 +92,11 @@ public final class KeyOrder {
                 }
                 redrivenKnownBelow = entry.streamSequence() + 1;
             }
-            if (entry.held() && isFilteredOut(entry.streamSequence())) {
+            if (entry.waiting() && isFilteredOut(entry.streamSequence())) {
                 // An ack would remove it from a work queue.
                 progress.exhaust(entry.streamSequence());
             } else if (!entry.dead()) {
-                add(entry.streamSequence(), subjectOf(entry.streamSequence()), entry.held());
+                add(entry.streamSequence(), subjectOf(entry.streamSequence()), entry.waiting());
                 if (isReturned.test(entry)) {
                     returned(entry.streamSequence());
                 }
@@ -124,20 +124,20 @@ public final class KeyOrder {
         return subject == null ? "" : subject;
     }
 
-    /** Whether a new message on this subject has to be held. */
+    /** Whether a new message on this subject has to wait. */
     public boolean isTaken(String subject) {
         return features.keyToken() > 0 && lanes.containsKey(features.keyOf(subject));
     }
 
-    /** A new message was delivered or held. */
-    void reached(long sequence, String subject, boolean held) {
-        add(sequence, subject, held);
+    /** A new message was delivered or passed over. */
+    void reached(long sequence, String subject, boolean waiting) {
+        add(sequence, subject, waiting);
         knownBelow = sequence + 1;
     }
 
-    private void add(long sequence, String subject, boolean held) {
+    private void add(long sequence, String subject, boolean waiting) {
         if (features.keyToken() == 0) {
-            if (held) {
+            if (waiting) {
                 ready.add(sequence);
             }
             return;
@@ -148,15 +148,15 @@ public final class KeyOrder {
         });
         laneOf.put(sequence, lane);
         withdraw(lane);
-        if (held) {
-            lane.held.add(sequence);
+        if (waiting) {
+            lane.waiting.add(sequence);
         } else {
             lane.inFlight++;
         }
         offer(lane);
     }
 
-    /** The held message that is to go next; 0 when none may. */
+    /** The waiting message that is to go next; 0 when none may. */
     public long nextReady() {
         return ready.isEmpty() ? 0 : ready.first();
     }
@@ -176,12 +176,12 @@ public final class KeyOrder {
         return lane == null || (lane.inFlight == 0 && lane.returned.lower(sequence) == null);
     }
 
-    /** A held or returned message went out. */
+    /** A waiting or returned message went out. */
     void delivered(long sequence) {
         ready.remove(sequence);
         Lane lane = laneOf.get(sequence);
         if (lane != null) {
-            lane.held.remove(sequence);
+            lane.waiting.remove(sequence);
             lane.returned.remove(sequence);
             lane.inFlight++;
         }
@@ -194,10 +194,10 @@ public final class KeyOrder {
         if (lane == null) {
             return;
         }
-        if (!lane.held.remove(sequence) && !lane.returned.remove(sequence)) {
+        if (!lane.waiting.remove(sequence) && !lane.returned.remove(sequence)) {
             lane.inFlight--;
         }
-        if (lane.inFlight == 0 && lane.held.isEmpty() && lane.returned.isEmpty()) {
+        if (lane.inFlight == 0 && lane.waiting.isEmpty() && lane.returned.isEmpty()) {
             lanes.remove(lane.key);
             keyBytes -= KEY_BYTES + lane.key.length();
         }
@@ -207,18 +207,18 @@ public final class KeyOrder {
     private void offer(Lane lane) {
         if (lane.inFlight == 0 && !lane.returned.isEmpty()) {
             unblocked.accept(lane.returned.first());
-        } else if (lane.inFlight == 0 && !lane.held.isEmpty()) {
-            ready.add(lane.held.first());
+        } else if (lane.inFlight == 0 && !lane.waiting.isEmpty()) {
+            ready.add(lane.waiting.first());
         }
     }
 
     private void withdraw(Lane lane) {
-        if (!lane.held.isEmpty()) {
-            ready.remove(lane.held.first());
+        if (!lane.waiting.isEmpty()) {
+            ready.remove(lane.waiting.first());
         }
     }
 
-    /** Whether a held message waits for an earlier one of its key. */
+    /** Whether a message waits for an earlier one of its key. */
     public boolean isBlocked(long sequence) {
         return laneOf.containsKey(sequence) && !ready.contains(sequence);
     }

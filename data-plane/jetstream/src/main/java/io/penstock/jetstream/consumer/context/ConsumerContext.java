@@ -20,14 +20,14 @@ import java.util.function.BooleanSupplier;
 /**
  * What the consumers of one stream work with on its leader.
  *
- * @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged
+ * @param moving whether the stream is on its way to another group, so that nothing is delivered or acknowledged
  * @param handingOver whether a failover mirror is being promoted, so that only mirrors and sources get messages
  */
 public record ConsumerContext(
         ConsumerGroup shared,
         AccountContext account,
         StreamMachine machine,
-        BooleanSupplier held,
+        BooleanSupplier moving,
         BooleanSupplier handingOver) {
     public GroupContext group() {
         return shared.context();

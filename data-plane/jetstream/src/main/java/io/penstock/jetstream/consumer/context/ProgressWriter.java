@@ -70,8 +70,8 @@ public final class ProgressWriter {
         for (long sequence : unfinished(present).toArray()) {
             if (sequence > reached) {
                 PendingSet.Entry entry = live.pending().get(sequence);
-                if (entry != null && entry.held()) {
-                    ops.hold(sequence - reached);
+                if (entry != null && entry.waiting()) {
+                    ops.passOver(sequence - reached);
                 } else {
                     ops.deliver(sequence - reached);
                 }
@@ -105,17 +105,17 @@ public final class ProgressWriter {
         return deadline;
     }
 
-    public void hold(long sequence) {
-        ops.hold(sequence - live.deliveredStream());
-        live.hold(sequence);
+    public void passOver(long sequence) {
+        ops.passOver(sequence - live.deliveredStream());
+        live.passOver(sequence);
         written();
     }
 
-    /** Notes the first delivery of a held message; answers its deadline. */
-    public long deliverHeld(long sequence, long steady) {
+    /** Notes the first delivery of a waiting message; answers its deadline. */
+    public long deliverWaiting(long sequence, long steady) {
         long deadline = steady + live.ackWait(1);
-        live.deliverHeld(sequence, context.loop().now(), deadline);
-        ops.deliverHeld(sequence);
+        live.deliverWaiting(sequence, context.loop().now(), deadline);
+        ops.deliverWaiting(sequence);
         written();
         return deadline;
     }

@@ -166,7 +166,7 @@ public final class Delivery {
         }
         KeyOrder order = acks.order();
         if (again == null && !paused && order != null) {
-            again = order.catchUp(allowance) ? acks.nextHeld(order, allowance) : null;
+            again = order.catchUp(allowance) ? acks.nextWaiting(order, allowance) : null;
             if (again == null && !allowance.remains()) {
                 return false;
             }
@@ -180,7 +180,7 @@ public final class Delivery {
             return false;
         }
         if (again == null && order != null && order.isTaken(message.subject())) {
-            return hold(message, allowance);
+            return passOver(message, allowance);
         }
         long delay = again == null ? pace.delay(message, context.loop().steady()) : 0;
         if (delay > 0) {
@@ -191,15 +191,15 @@ public final class Delivery {
     }
 
     /** Passes over a message whose key is taken; answers whether to go on. */
-    private boolean hold(StoredMessage message, Allowance allowance) {
+    private boolean passOver(StoredMessage message, Allowance allowance) {
         allowance.delivered(message.payload().length);
-        acks.hold(message.sequence(), message.subject());
+        acks.passOver(message.sequence(), message.subject());
         undelivered.delivered();
         return true;
     }
 
     private long nextNew(Allowance allowance) {
-        if (holdsTooMany()) {
+        if (tooManyWaiting()) {
             return 0;
         }
         long wait = pace.remaining(context.loop().steady());
@@ -218,13 +218,13 @@ public final class Delivery {
         return false;
     }
 
-    /** Whether no further message may be passed over. Those that are held still go when their keys are free. */
-    public boolean holdsTooMany() {
-        int held = live().pending().held();
-        if (held < PENDING_WITHOUT_MEMORY) {
+    /** Whether no further message may be passed over. Those that are waiting still go when their keys are free. */
+    public boolean tooManyWaiting() {
+        int waiting = live().pending().waiting();
+        if (waiting < PENDING_WITHOUT_MEMORY) {
             return false;
         }
-        if (held >= KeyOrder.MOST_HELD) {
+        if (waiting >= KeyOrder.MOST_WAITING) {
             return true;
         }
         boolean noMemory = context.account().stateRefusal(context.machine(), 0) != null;
@@ -352,7 +352,7 @@ public final class Delivery {
     }
 
     private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
-        if (again == null || (again.held() && again.streamSequence() == message.sequence())) {
+        if (again == null || (again.waiting() && again.streamSequence() == message.sequence())) {
             acks.noteTime(message);
         }
         if (again != null) {
@@ -437,7 +437,7 @@ public final class Delivery {
     }
 
     public long numPending() {
-        return undelivered.of(live()) + live().pending().held();
+        return undelivered.of(live()) + live().pending().waiting();
     }
 
     public PendingCount undelivered() {

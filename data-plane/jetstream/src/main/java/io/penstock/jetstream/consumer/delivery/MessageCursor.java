@@ -97,7 +97,7 @@ final class MessageCursor {
         return reading || (archive != null && archive.waiting());
     }
 
-    /** A message that is held; null when it has to come from the disk or the archive first. */
+    /** A stored message; null when it has to come from the disk or the archive first. */
     StoredMessage load(long sequence) {
         RedrivenMessage redriven = progress.live().redriven(sequence);
         if (redriven != null) {

@@ -25,9 +25,9 @@ public final class ConsumerOps {
     /** Moved on without delivering; distance. */
     public static final int SKIP = 7;
     /** Passed without delivering, because its key is taken; distance. */
-    public static final int HOLD = 8;
-    /** First delivery of a message that was held or redriven; its sequence. Higher codes are {@link DeadLetterOps}. */
-    public static final int DELIVER_HELD = 9;
+    public static final int PASS_OVER = 8;
+    /** First delivery of a message that was waiting or redriven; its sequence. Higher codes are {@link DeadLetterOps}. */
+    public static final int DELIVER_WAITING = 9;
 
     private final ByteWriter out = new ByteWriter(64);
 
@@ -59,12 +59,12 @@ public final class ConsumerOps {
         out.u8(SKIP).varint(distance);
     }
 
-    public void hold(long distance) {
-        out.u8(HOLD).varint(distance);
+    public void passOver(long distance) {
+        out.u8(PASS_OVER).varint(distance);
     }
 
-    public void deliverHeld(long sequence) {
-        out.u8(DELIVER_HELD).varint(sequence);
+    public void deliverWaiting(long sequence) {
+        out.u8(DELIVER_WAITING).varint(sequence);
     }
 
     /** Adds one of the {@link DeadLetterOps}. */

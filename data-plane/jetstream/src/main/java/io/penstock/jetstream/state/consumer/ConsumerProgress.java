@@ -53,7 +53,7 @@ public record ConsumerProgress(
      *
      * @param sequence in the stream
      * @param consumerSequence of its first delivery
-     * @param deliveries how often it was delivered; 0 when it is held behind its key
+     * @param deliveries how often it was delivered; 0 when it is waiting behind its key
      * @param deliveredAt when it was delivered last, nanoseconds since the epoch
      */
     public record Pending(long sequence, long consumerSequence, int deliveries, long deliveredAt) {}
@@ -78,7 +78,7 @@ public record ConsumerProgress(
         long before = 0;
         long consumerBefore = 0;
         for (Pending p : kept) {
-            // A message that was held shares its consumer sequence with the next delivery.
+            // A message that was waiting shares its consumer sequence with the next delivery.
             boolean rises = p.sequence() > before && p.consumerSequence() >= Math.max(1, consumerBefore);
             long newest = p.deliveries() == 0 ? deliveredConsumer + 1 : deliveredConsumer;
             if (!rises || p.consumerSequence() > newest || p.deliveries() < 0 || p.deliveredAt() < 0) {

@@ -24,7 +24,7 @@ public final class ConsumerState {
     /** Heap of a consumer beside its configuration and tables, with its slots in {@link ConsumerTable}. */
     private static final int FIXED_BYTES = 224;
 
-    /** A bit of the encoded epoch: held messages or dead letters follow the pending set. Earlier releases never set it. */
+    /** A bit of the encoded epoch: waiting messages or dead letters follow the pending set. Earlier releases never set it. */
     private static final long EXTENDED = 1L << 62;
 
     /** Another such bit: a {@link ConsumerOrigin} comes last. */
@@ -60,7 +60,7 @@ public final class ConsumerState {
     private long deliveredConsumer;
     private long deliveredStream;
 
-    /** While messages are held, {@link #deliveredStream} may be one of them; this is then the highest that was delivered. */
+    /** While messages are waiting, {@link #deliveredStream} may be one of them; this is then the highest that was delivered. */
     private long highestDelivered;
 
     private long deliveredAt;
@@ -68,9 +68,9 @@ public final class ConsumerState {
     private long redelivered;
 
     /** Where the ack floor stays after its message was given up, until an acknowledgement moves it; -1 for nowhere. */
-    private long heldConsumer = -1;
+    private long keptConsumer = -1;
 
-    private long heldStream;
+    private long keptStream;
 
     /** How often the consumer was set back: tells progress from before a reset from that after it. */
     private long epoch;
@@ -103,8 +103,8 @@ public final class ConsumerState {
         deliveredAt = other.deliveredAt;
         ackedAt = other.ackedAt;
         redelivered = other.redelivered;
-        heldConsumer = other.heldConsumer;
-        heldStream = other.heldStream;
+        keptConsumer = other.keptConsumer;
+        keptStream = other.keptStream;
         epoch = other.epoch;
         origin = other.origin;
     }
@@ -158,7 +158,7 @@ public final class ConsumerState {
         deliveredAt = 0;
         ackedAt = 0;
         redelivered = 0;
-        heldConsumer = -1;
+        keptConsumer = -1;
         epoch++;
         startAt(sequence);
         if (deadLetters != null) {
@@ -180,15 +180,15 @@ public final class ConsumerState {
     }
 
     /** Moves past a message that is to be delivered later. */
-    public void hold(long streamSequence) {
+    public void passOver(long streamSequence) {
         highestDelivered = highestDelivered();
         pending.add(streamSequence, deliveredConsumer + 1, deliveredStream, 0, 0);
         deliveredStream = streamSequence;
     }
 
-    /** Notes the first delivery of a message that was held or redriven. */
-    public void deliverHeld(long sequence, long now, long deadline) {
-        if (pending.deliverHeld(sequence, deliveredConsumer + 1, deadline)) {
+    /** Notes the first delivery of a message that was waiting or redriven. */
+    public void deliverWaiting(long sequence, long now, long deadline) {
+        if (pending.deliverWaiting(sequence, deliveredConsumer + 1, deadline)) {
             deliveredConsumer++;
             deliveredAt = now;
             highestDelivered =
@@ -241,8 +241,8 @@ public final class ConsumerState {
         }
         if (streamSequence >= RedrivenMessage.FIRST_KEY && deadLetters != null) {
             deadLetters.removeRedriven(streamSequence);
-        } else if (deliveries >= 0 && heldConsumer >= 0 && oldest() == null) {
-            heldConsumer = -1;
+        } else if (deliveries >= 0 && keptConsumer >= 0 && oldest() == null) {
+            keptConsumer = -1;
         }
         ackedAt = now;
         return true;
@@ -304,8 +304,8 @@ public final class ConsumerState {
         }
         if (pending.first().streamSequence() == streamSequence) {
             long floorConsumer = ackFloorConsumer();
-            heldStream = ackFloorStream();
-            heldConsumer = floorConsumer;
+            keptStream = ackFloorStream();
+            keptConsumer = floorConsumer;
         }
         if (pending.remove(streamSequence) > 1) {
             redelivered--;
@@ -344,24 +344,24 @@ public final class ConsumerState {
     }
 
     public long ackFloorConsumer() {
-        if (floorHeld()) {
-            return heldConsumer;
+        if (floorKept()) {
+            return keptConsumer;
         }
         PendingSet.Entry oldest = oldest();
         return oldest == null ? deliveredConsumer : oldest.reachedAt() - 1;
     }
 
     public long ackFloorStream() {
-        if (floorHeld()) {
-            return heldStream;
+        if (floorKept()) {
+            return keptStream;
         }
         PendingSet.Entry oldest = oldest();
         return oldest == null ? deliveredStream : oldest.previousStreamSequence();
     }
 
-    private boolean floorHeld() {
+    private boolean floorKept() {
         PendingSet.Entry oldest = oldest();
-        return heldConsumer >= 0 && (oldest == null || oldest.reachedAt() > heldConsumer);
+        return keptConsumer >= 0 && (oldest == null || oldest.reachedAt() > keptConsumer);
     }
 
     /** The entry that the ack floor stays below, or null. A redriven message does not lower the floor again. */
@@ -397,12 +397,12 @@ public final class ConsumerState {
 
     /** Messages that were delivered and are not done with. */
     public int ackPending() {
-        return pending.size() - pending.held();
+        return pending.size() - pending.waiting();
     }
 
     /** The highest stream sequence that was delivered. */
     public long highestDelivered() {
-        return pending.held() == 0 ? deliveredStream : highestDelivered;
+        return pending.waiting() == 0 ? deliveredStream : highestDelivered;
     }
 
     /** Null unless it was copied for a failover, or created after one. */
@@ -455,7 +455,7 @@ public final class ConsumerState {
         return deliveredConsumer;
     }
 
-    /** The highest stream sequence that was delivered, held or skipped. */
+    /** The highest stream sequence that was delivered, passed over or skipped. */
     public long deliveredStream() {
         return deliveredStream;
     }
@@ -498,10 +498,10 @@ public final class ConsumerState {
 
     /** How far it has come, for a backup. */
     public ConsumerProgress progress() {
-        List<ConsumerProgress.Pending> waiting = new ArrayList<>(pending.size());
+        List<ConsumerProgress.Pending> entries = new ArrayList<>(pending.size());
         for (PendingSet.Entry e = oldest(); e != null && redriven(e.streamSequence()) == null; e = e.next()) {
-            long at = e.held() ? 0 : Math.max(0, e.deadline() - ackWait(e.deliveries()));
-            waiting.add(new ConsumerProgress.Pending(e.streamSequence(), e.reachedAt(), e.deliveries(), at));
+            long at = e.waiting() ? 0 : Math.max(0, e.deadline() - ackWait(e.deliveries()));
+            entries.add(new ConsumerProgress.Pending(e.streamSequence(), e.reachedAt(), e.deliveries(), at));
         }
         List<Long> givenUp = InitialSequences.keys(exhausted).boxed().toList();
         List<Long> first =
@@ -511,7 +511,7 @@ public final class ConsumerState {
                 deliveredStream,
                 ackFloorConsumer(),
                 ackFloorStream(),
-                waiting,
+                entries,
                 givenUp,
                 first,
                 deadLetters == null ? List.of() : List.copyOf(deadLetters.waiting()),
@@ -538,11 +538,11 @@ public final class ConsumerState {
         highestDelivered = deliveredStream;
         from.redriven().forEach(this::addRedriven);
         from.dead().forEach(letter -> giveUp(letter.sequence(), letter.reason(), letter.detail()));
-        heldConsumer = -1;
+        keptConsumer = -1;
         boolean follows = ackFloorConsumer() == from.floorConsumer() && ackFloorStream() == from.floorStream();
         if (!follows) {
-            heldConsumer = from.floorConsumer();
-            heldStream = from.floorStream();
+            keptConsumer = from.floorConsumer();
+            keptStream = from.floorStream();
         }
     }
 
@@ -557,11 +557,11 @@ public final class ConsumerState {
     }
 
     void encodeProgress(ByteWriter out) {
-        boolean extended = pending.held() > 0 || deadLetters != null;
+        boolean extended = pending.waiting() > 0 || deadLetters != null;
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
         out.varint(deliveredAt).varint(ackedAt).varint(redelivered);
         out.varint(epoch | (extended ? EXTENDED : 0) | (origin == null ? 0 : HAS_ORIGIN));
-        out.varint(heldConsumer + 1).varint(heldStream);
+        out.varint(keptConsumer + 1).varint(keptStream);
         InitialSequences.encode(initial, out);
         out.varint(exhausted == null ? 0 : exhausted.size());
         if (exhausted != null) {
@@ -598,8 +598,8 @@ public final class ConsumerState {
         redelivered = in.varint();
         long flagged = in.varint();
         epoch = flagged & ~(EXTENDED | HAS_ORIGIN);
-        heldConsumer = in.varint() - 1;
-        heldStream = in.varint();
+        keptConsumer = in.varint() - 1;
+        keptStream = in.varint();
         initial = InitialSequences.decode(in);
         for (long left = in.varint(); left > 0; left--) {
             addExhausted(in.varint());

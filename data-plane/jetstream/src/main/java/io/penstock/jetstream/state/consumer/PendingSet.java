@@ -8,7 +8,7 @@ import io.penstock.protocol.binary.ByteWriter;
 
 /**
  * The messages that a consumer has reached and is not done with, by stream sequence. Most are delivered and wait for an
- * acknowledgement. A <em>held</em> one is yet to be delivered, and a <em>dead</em> one waits to be stored as a dead letter.
+ * acknowledgement. A <em>waiting</em> one is yet to be delivered, and a <em>dead</em> one waits to be stored as a dead letter.
  * {@link RedrivenMessage Redriven messages} come behind all others.
  */
 public final class PendingSet {
@@ -25,7 +25,7 @@ public final class PendingSet {
     /** Another bit of it. */
     private static final long DEAD = 1L << 33;
 
-    /** The bits from here on say how many other deliveries came while the message was held. */
+    /** The bits from here on say how many other deliveries came while the message was waiting. */
     private static final int OVERTAKEN_SHIFT = 34;
 
     private static final long MOST_OVERTAKEN = (1L << 29) - 1;
@@ -50,9 +50,9 @@ public final class PendingSet {
             return streamSequence;
         }
 
-        /** The consumer sequence of the first delivery; 0 while it is held. */
+        /** The consumer sequence of the first delivery; 0 while it is waiting. */
         public long consumerSequence() {
-            return held() ? 0 : consumerSequence + (deliveries >>> OVERTAKEN_SHIFT);
+            return waiting() ? 0 : consumerSequence + (deliveries >>> OVERTAKEN_SHIFT);
         }
 
         /** The consumer sequence that was next when the consumer reached it; it rises with the stream sequence. */
@@ -60,7 +60,7 @@ public final class PendingSet {
             return consumerSequence;
         }
 
-        public boolean held() {
+        public boolean waiting() {
             return deliveries() == 0;
         }
 
@@ -70,7 +70,7 @@ public final class PendingSet {
 
         /** Whether a client may acknowledge it. */
         public boolean awaitsAck() {
-            return !held() && !dead();
+            return !waiting() && !dead();
         }
 
         /** The stream sequence delivered before this one: the ack floor while this entry is the oldest. */
@@ -112,7 +112,7 @@ public final class PendingSet {
     private long shift;
 
     private int queued;
-    private int held;
+    private int waiting;
 
     public Entry get(long streamSequence) {
         return entry(find(streamSequence));
@@ -135,9 +135,9 @@ public final class PendingSet {
         return queued;
     }
 
-    /** How many entries are held. */
-    public int held() {
-        return held;
+    /** How many entries are waiting. */
+    public int waiting() {
+        return waiting;
     }
 
     /** The oldest entry, or null. */
@@ -207,11 +207,11 @@ public final class PendingSet {
         rows.set(at, PREVIOUS, previousStreamSequence);
         rows.set(at, DELIVERIES, deliveries);
         rows.set(at, DEADLINE, deadline - shift);
-        held += deliveries == 0 ? 1 : 0;
+        waiting += deliveries == 0 ? 1 : 0;
     }
 
-    /** Counts the first delivery of a held message; answers whether it was held. */
-    boolean deliverHeld(long streamSequence, long consumerSequence, long deadline) {
+    /** Counts the first delivery of a waiting message; answers whether it was waiting. */
+    boolean deliverWaiting(long streamSequence, long consumerSequence, long deadline) {
         int at = find(streamSequence);
         if (at == NONE || (int) rows.get(at, DELIVERIES) != 0) {
             return false;
@@ -219,7 +219,7 @@ public final class PendingSet {
         long overtaken = Math.clamp(consumerSequence - rows.get(at, CONSUMER_SEQUENCE), 0, MOST_OVERTAKEN);
         rows.set(at, DELIVERIES, overtaken << OVERTAKEN_SHIFT | 1);
         rows.set(at, DEADLINE, deadline - shift);
-        held--;
+        waiting--;
         return true;
     }
 
@@ -262,7 +262,7 @@ public final class PendingSet {
         }
         long deliveries = rows.get(at, DELIVERIES);
         queued -= (deliveries & QUEUED) != 0 ? 1 : 0;
-        held -= (int) deliveries == 0 ? 1 : 0;
+        waiting -= (int) deliveries == 0 ? 1 : 0;
         rows.remove(at);
         if (rows.isEmpty()) {
             rows = null;
@@ -273,7 +273,7 @@ public final class PendingSet {
     void clear() {
         rows = null;
         queued = 0;
-        held = 0;
+        waiting = 0;
     }
 
     PendingSet copy() {
@@ -281,7 +281,7 @@ public final class PendingSet {
         copy.rows = rows == null ? null : rows.copy();
         copy.shift = shift;
         copy.queued = queued;
-        copy.held = held;
+        copy.waiting = waiting;
         return copy;
     }
 
