@@ -104,18 +104,18 @@ class PlannedTransferTest {
     }
 
     @Test
-    void holdsOnlyTheGroupsSubjectsAndOutlastsAStuckRoute() {
+    void pausesOnlyTheGroupsSubjectsAndOutlastsAStuckRoute() {
         client.flushed = new CompletableFuture<>();
         send(STEP_DOWN, "");
         runMillis(100);
 
         assertThat(List.of("S.1", PULL, "$JS.ACK.S.c.1.1.1.1.0", "$JS.FC.S.c.x", "$JS.API.STREAM.PURGE.S"))
-                .allMatch(subject -> client.holds.find("A", subject) != null)
-                .allMatch(subject -> client.holds.find("B", subject) == null);
+                .allMatch(subject -> client.pauses.find("A", subject) != null)
+                .allMatch(subject -> client.pauses.find("B", subject) == null);
         assertThat(List.of("other", ">", "$JS.ACK.", "$JS.API.", "$JS.API.DIRECT.GET.S", "$JS.API.STREAM.INFO.T"))
-                .allMatch(subject -> client.holds.find("A", subject) == null);
+                .allMatch(subject -> client.pauses.find("A", subject) == null);
         runMillis(2200);
-        assertThat(client.holds.any()).isFalse();
+        assertThat(client.pauses.any()).isFalse();
         assertThat(cluster.leader("S")).isNotEqualTo(first);
     }
 
@@ -123,7 +123,7 @@ class PlannedTransferTest {
     void aHoldEndsWhenItsLeaderHasCrashed() {
         send(STEP_DOWN, "");
         client.read();
-        cluster.nodes.runUntil(client.holds::any, SECOND);
+        cluster.nodes.runUntil(client.pauses::any, SECOND);
         cluster.crash(first, false);
         List<Message> published = send("S.1", "");
         runMillis(4500);

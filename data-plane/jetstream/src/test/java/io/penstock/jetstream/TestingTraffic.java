@@ -1,6 +1,6 @@
 package io.penstock.jetstream;
 
-import io.penstock.broker.context.PublishHolds;
+import io.penstock.broker.context.PublishPauses;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.StreamLeaders;
 import java.util.ArrayDeque;
@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
-/** One client connection of account A on a simulated node, which pauses for holds as a real one does. */
+/** One client connection of account A on a simulated node, which pauses as a real one does. */
 final class TestingTraffic implements ClusterTraffic {
     private record Publish(String subject, Runnable route) {}
 
-    final PublishHolds holds = new PublishHolds();
+    final PublishPauses pauses = new PublishPauses();
     private final ArrayDeque<Publish> input = new ArrayDeque<>();
 
     /** What {@link #flushRoutes} answers. */
@@ -26,8 +26,8 @@ final class TestingTraffic implements ClusterTraffic {
     }
 
     @Override
-    public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {
-        holds.add(matches, until);
+    public void pause(BiPredicate<String, String> matches, CompletionStage<Void> until) {
+        pauses.add(matches, until);
     }
 
     @Override
@@ -41,7 +41,7 @@ final class TestingTraffic implements ClusterTraffic {
 
     /** Routes the input up to the first message that is held. */
     void read() {
-        while (!input.isEmpty() && holds.find("A", input.element().subject) == null) {
+        while (!input.isEmpty() && pauses.find("A", input.element().subject) == null) {
             input.remove().route.run();
         }
     }

@@ -10,7 +10,7 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
-import io.penstock.broker.context.PublishHolds;
+import io.penstock.broker.context.PublishPauses;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.broker.transport.ErrorText;
@@ -182,7 +182,7 @@ public final class ClientRegistry {
         return closed.all();
     }
 
-    PublishHolds holds() {
-        return node.holds();
+    PublishPauses pauses() {
+        return node.pauses();
     }
 }

@@ -1,26 +1,26 @@
 package io.penstock.broker.client;
 
-import io.penstock.broker.context.PublishHolds;
+import io.penstock.broker.context.PublishPauses;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.protocol.ParsedMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Keeps a message whose subject is in {@link PublishHolds}, and pauses its connection meanwhile. On the connection's loop. */
+/** Keeps a message whose subject is in {@link PublishPauses}, and pauses its connection meanwhile. On the connection's loop. */
 final class PublishGate {
     private final AccountConnection connection;
-    private final PublishHolds holds;
+    private final PublishPauses pauses;
     private final ParsedMessage parser;
     private final Consumer<byte[]> publisher;
     private String account = "";
 
     /** The message that waits, which the parser still describes; else null. */
-    private byte[] held;
+    private byte[] waiting;
 
-    PublishGate(AccountConnection connection, PublishHolds holds, ParsedMessage parser, Consumer<byte[]> publisher) {
+    PublishGate(AccountConnection connection, PublishPauses pauses, ParsedMessage parser, Consumer<byte[]> publisher) {
         this.connection = connection;
-        this.holds = holds;
+        this.pauses = pauses;
         this.parser = parser;
         this.publisher = publisher;
     }
@@ -30,26 +30,26 @@ final class PublishGate {
     }
 
     void publish(byte[] bytes) {
-        if (!holds.any() || !hold(bytes)) {
+        if (!pauses.any() || !pause(bytes)) {
             publisher.accept(bytes);
         }
     }
 
-    private boolean hold(byte[] bytes) {
+    private boolean pause(byte[] bytes) {
         String subject = new String(bytes, parser.subjectOffset(), parser.subjectLength(), StandardCharsets.ISO_8859_1);
-        CompletionStage<Void> ended = holds.find(account, subject);
+        CompletionStage<Void> ended = pauses.find(account, subject);
         if (ended == null) {
             return false;
         }
-        held = parser.keepMessage(bytes);
+        waiting = parser.keepMessage(bytes);
         ReadPause pause = connection.pauseInput();
         var _ = ended.thenRunAsync(() -> release(pause), connection.lane.loop);
         return true;
     }
 
     private void release(ReadPause pause) {
-        byte[] message = held;
-        held = null;
+        byte[] message = waiting;
+        waiting = null;
         if (message != null) {
             connection.inBurst(() -> publish(message));
         }
@@ -57,10 +57,10 @@ final class PublishGate {
     }
 
     int heldBytes() {
-        return held == null ? 0 : held.length;
+        return waiting == null ? 0 : waiting.length;
     }
 
     void close() {
-        held = null;
+        waiting = null;
     }
 }

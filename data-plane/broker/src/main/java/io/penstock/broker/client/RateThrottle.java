@@ -49,7 +49,7 @@ public final class RateThrottle {
         this.connection = connection;
         this.clients = clients;
         this.parser = parser;
-        this.gate = new PublishGate(connection, clients.holds(), parser, publisher);
+        this.gate = new PublishGate(connection, clients.pauses(), parser, publisher);
     }
 
     /** Counts an authenticated connect and delays it if need be. Returns false after closing a refused connection. */

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /** The {@link ClusterTraffic} of a node with routes. */
 public record MeshTraffic(Mesh mesh) implements ClusterTraffic {
     @Override
-    public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {
-        mesh.context().node().holds().add(matches, until);
+    public void pause(BiPredicate<String, String> matches, CompletionStage<Void> until) {
+        mesh.context().node().pauses().add(matches, until);
     }
 
     @Override

@@ -14,7 +14,7 @@ public final class NodeState {
     private final AtomicLong ids = new AtomicLong();
 
     private final NodeMemory memory;
-    private final PublishHolds holds = new PublishHolds();
+    private final PublishPauses pauses = new PublishPauses();
 
     private volatile BrokerOptions options;
     private volatile ServerIdentity identity;
@@ -36,8 +36,8 @@ public final class NodeState {
         return memory;
     }
 
-    public PublishHolds holds() {
-        return holds;
+    public PublishPauses pauses() {
+        return pauses;
     }
 
     public BrokerOptions options() {

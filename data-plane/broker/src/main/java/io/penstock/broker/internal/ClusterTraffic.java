@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 public interface ClusterTraffic {
     ClusterTraffic NONE = new ClusterTraffic() {
         @Override
-        public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {}
+        public void pause(BiPredicate<String, String> matches, CompletionStage<Void> until) {}
 
         @Override
         public CompletionStage<Void> flushRoutes() {
@@ -22,7 +22,7 @@ public interface ClusterTraffic {
      *
      * @param matches gets the account and the subject, on event loops
      */
-    void hold(BiPredicate<String, String> matches, CompletionStage<Void> until);
+    void pause(BiPredicate<String, String> matches, CompletionStage<Void> until);
 
     /** Completes when the other nodes have processed this node's messages and interest so far, or their routes close. */
     CompletionStage<Void> flushRoutes();

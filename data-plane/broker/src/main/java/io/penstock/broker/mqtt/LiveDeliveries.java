@@ -19,7 +19,7 @@ final class LiveDeliveries {
     private final AttachedClient client;
     private final SubscriptionTable table;
     private final SubscriptionChanges changes;
-    private final HeldMessages held;
+    private final WaitingMessages waitingLive;
     private final RetainedReplay replay;
     private final PublishEncoder encoder;
 
@@ -27,12 +27,12 @@ final class LiveDeliveries {
             AttachedClient client,
             SubscriptionTable table,
             SubscriptionChanges changes,
-            HeldMessages held,
+            WaitingMessages waitingLive,
             RetainedReplay replay) {
         this.client = client;
         this.table = table;
         this.changes = changes;
-        this.held = held;
+        this.waitingLive = waitingLive;
         this.replay = replay;
         this.encoder = new PublishEncoder(client);
     }
@@ -107,7 +107,7 @@ final class LiveDeliveries {
     /** @param queued null unless the queue may deliver the message */
     private boolean skipsOrHolds(Lane from, Envelope message, Match match, MessageProperties queued) {
         if (queued == null) {
-            return held.hold(from, message, match, 0);
+            return waitingLive.add(from, message, match, 0);
         }
         long sequence = sequenceOf(queued);
         Source source = match.qos() > 0 ? Source.QUEUE : Source.LIVE;
@@ -116,9 +116,9 @@ final class LiveDeliveries {
             source = changes.sourceOf(message.subject(), sequence, message.connection() == client.connection());
         }
         if (source == Source.QUEUE) {
-            held.expect(queued.sequence());
+            waitingLive.expect(queued.sequence());
             return true;
         }
-        return held.hold(from, message, match, source == Source.UNDECIDED && sequence != LATEST ? sequence : 0);
+        return waitingLive.add(from, message, match, source == Source.UNDECIDED && sequence != LATEST ? sequence : 0);
     }
 }

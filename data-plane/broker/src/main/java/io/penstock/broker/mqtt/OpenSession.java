@@ -20,17 +20,17 @@ final class OpenSession {
     private final AttachedClient client;
     private final SubscriptionTable table;
     private final SubscriptionChanges changes;
-    private final HeldMessages held;
+    private final WaitingMessages waitingLive;
 
     OpenSession(AttachedClient client, int window) {
         this.client = client;
         this.table = new SubscriptionTable(client.connection());
         this.changes = new SubscriptionChanges(table);
-        this.held = new HeldMessages(client, changes);
+        this.waitingLive = new WaitingMessages(client, changes);
         this.publishes = new Publishes(client, table);
-        this.stored = new StoredDeliveries(client, table, changes, held, window);
-        this.live = new LiveDeliveries(client, table, changes, held, stored.replay);
-        this.requests = new SubscriptionRequests(client, table, changes, held, stored.replay);
+        this.stored = new StoredDeliveries(client, table, changes, waitingLive, window);
+        this.live = new LiveDeliveries(client, table, changes, waitingLive, stored.replay);
+        this.requests = new SubscriptionRequests(client, table, changes, waitingLive, stored.replay);
     }
 
     /** Handles any packet but CONNECT, PUBLISH and DISCONNECT. */
@@ -85,6 +85,10 @@ final class OpenSession {
     }
 
     long heldBytes() {
-        return publishes.heldBytes() + stored.heldBytes() + table.heldBytes() + changes.heldBytes() + held.heldBytes();
+        return publishes.heldBytes()
+                + stored.heldBytes()
+                + table.heldBytes()
+                + changes.heldBytes()
+                + waitingLive.heldBytes();
     }
 }

@@ -45,7 +45,7 @@ final class StoredDeliveries {
     private final UserConnection connection;
     private final SubscriptionTable table;
     private final SubscriptionChanges changes;
-    private final HeldMessages held;
+    private final WaitingMessages waitingLive;
     private final PublishEncoder encoder;
     private final int window;
 
@@ -64,13 +64,13 @@ final class StoredDeliveries {
             AttachedClient client,
             SubscriptionTable table,
             SubscriptionChanges changes,
-            HeldMessages held,
+            WaitingMessages waitingLive,
             int window) {
         this.client = client;
         this.connection = client.connection();
         this.table = table;
         this.changes = changes;
-        this.held = held;
+        this.waitingLive = waitingLive;
         this.window = window;
         this.encoder = new PublishEncoder(client);
         this.replay = new RetainedReplay(client, this::scheduleSend);
@@ -143,7 +143,7 @@ final class StoredDeliveries {
             }
         }
         // This also hands the output over, which keeps later live messages of other lanes behind these.
-        held.release(false);
+        waitingLive.release(false);
         sendScheduled = canSendQueued() || canSendRetained();
         if (sendScheduled) {
             var _ = client.events().after(DRAIN_CHECK, this::send);
@@ -182,7 +182,7 @@ final class StoredDeliveries {
             client.session().acknowledge(delivery.packetId(), sent ? Acknowledgement.PUBACK : Acknowledgement.DISCARD);
         }
         if (!shared) {
-            held.delivered(delivery.sequence());
+            waitingLive.delivered(delivery.sequence());
         }
     }
 

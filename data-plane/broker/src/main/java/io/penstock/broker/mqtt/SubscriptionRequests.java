@@ -26,19 +26,19 @@ final class SubscriptionRequests {
     private final AttachedClient client;
     private final SubscriptionTable table;
     private final SubscriptionChanges changes;
-    private final HeldMessages held;
+    private final WaitingMessages waitingLive;
     private final RetainedReplay replay;
 
     SubscriptionRequests(
             AttachedClient client,
             SubscriptionTable table,
             SubscriptionChanges changes,
-            HeldMessages held,
+            WaitingMessages waitingLive,
             RetainedReplay replay) {
         this.client = client;
         this.table = table;
         this.changes = changes;
-        this.held = held;
+        this.waitingLive = waitingLive;
         this.replay = replay;
     }
 
@@ -184,7 +184,7 @@ final class SubscriptionRequests {
         long from = result instanceof Result.Done<Long> done ? done.value() : 0;
         boolean pending = changes.isPending();
         changes.settle(from);
-        held.release(pending && from == 0 && result instanceof Result.Done<Long>);
+        waitingLive.release(pending && from == 0 && result instanceof Result.Done<Long>);
     }
 
     private void takeBack(List<Granted> granted, int[] codes, Refusal refusal) {

@@ -75,7 +75,7 @@ class RoutesTest {
             nodes.get(0)
                     .broker()
                     .traffic()
-                    .hold((_, subject) -> subject.equals("moving.b") && held.complete(null), moved);
+                    .pause((_, subject) -> subject.equals("moving.b") && held.complete(null), moved);
             publisher.publish("moving.a", "1");
             publisher.publish("moving.b", large);
             publisher.publish("moving.a", "3");

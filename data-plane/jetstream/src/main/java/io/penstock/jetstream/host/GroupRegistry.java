@@ -26,7 +26,7 @@ public final class GroupRegistry implements PeerRequests {
     private final ConcurrentSkipListMap<String, HostedGroup> replicated = new ConcurrentSkipListMap<>();
     private volatile Transport transport = (node, request) -> PeerQuestion.failed("has no way to node " + node);
 
-    private volatile ClientHolds holds = ClientHolds.NONE;
+    private volatile ClientPauses pauses = ClientPauses.NONE;
     private volatile Consumer<GroupContext> leading = _ -> {};
 
     GroupRegistry(String self, SoloGroups solo) {
@@ -81,12 +81,12 @@ public final class GroupRegistry implements PeerRequests {
         return replica == null ? null : replica.log();
     }
 
-    public void holdClientsWith(ClientHolds cluster) {
-        holds = cluster;
+    public void pauseClientsWith(ClientPauses cluster) {
+        pauses = cluster;
     }
 
-    ClientHolds holds() {
-        return holds;
+    ClientPauses pauses() {
+        return pauses;
     }
 
     /** Sets how other nodes are asked. */

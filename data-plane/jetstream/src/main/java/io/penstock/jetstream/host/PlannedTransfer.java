@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * One leader transfer that clients see only as a delay: holds their messages, completes those in flight, transfers, passes
+ * One leader transfer that clients see only as a delay: pauses their messages, completes those in flight, transfers, passes
  * open batches, pins and waiting pulls on, and releases the clients. A step that times out does not stop the transfer.
  * Owned by the group's loop.
  */
@@ -26,7 +26,7 @@ final class PlannedTransfer {
     private final HostedGroup group;
     private final RaftGroup raft;
     private final GroupLoop loop;
-    private final ClientHolds holds;
+    private final ClientPauses pauses;
     private final String successor;
     private final String asker;
     private final long term;
@@ -41,7 +41,7 @@ final class PlannedTransfer {
         this.group = group;
         this.raft = raft;
         this.loop = group.context().loop();
-        this.holds = registry.holds();
+        this.pauses = registry.pauses();
         this.state = new LeaderState(group.context(), registry);
         this.asker = asker;
         this.successor = successor;
@@ -50,7 +50,7 @@ final class PlannedTransfer {
 
     CompletableFuture<Void> start() {
         // A large purge gets time to end before any client waits.
-        awaitWrites(MAX_STEP_NANOS, () -> holds.hold(group.name(), () -> loop.execute(this::settle)));
+        awaitWrites(MAX_STEP_NANOS, () -> pauses.pause(group.name(), () -> loop.execute(this::settle)));
         return done;
     }
 
@@ -84,7 +84,7 @@ final class PlannedTransfer {
             if (group.leading() || raft.leader().isEmpty()) {
                 passOn(group.leading());
             } else {
-                holds.awaitServing(group.name(), raft.leader(), serving -> loop.execute(() -> passOn(serving)));
+                pauses.awaitServing(group.name(), raft.leader(), serving -> loop.execute(() -> passOn(serving)));
             }
         });
     }
@@ -101,7 +101,7 @@ final class PlannedTransfer {
         group.leaders().resume();
         pulls.forEach(serving ? WithdrawnPull::resend : WithdrawnPull::refuse);
         group.context().loopContext().flush();
-        holds.release(group.name());
+        pauses.release(group.name());
         if (failure == null) {
             done.complete(null);
         } else {

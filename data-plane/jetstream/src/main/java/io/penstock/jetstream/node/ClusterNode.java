@@ -11,7 +11,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
-import io.penstock.jetstream.cluster.ClusterHolds;
+import io.penstock.jetstream.cluster.ClusterPauses;
 import io.penstock.jetstream.cluster.ClusterLeaders;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.Controller;
@@ -164,7 +164,7 @@ public final class ClusterNode implements ClusterMember {
         hosts.all().forEach(host -> host.join(parts.assignments().view(host)));
         hosts.catalog(api.catalog());
         new UnservedItems(hosts, machine, rpc).register();
-        hosts.groups().holdClientsWith(new ClusterHolds(hosts, machine, rpc, traffic));
+        hosts.groups().pauseClientsWith(new ClusterPauses(hosts, machine, rpc, traffic));
         new ClusterLeaders(hosts, machine, links, traffic, health).register();
         hosts.census(new ClusterCensus(hosts, machine, rpc, parts.usage()));
         hosts.accounts().elsewhere(parts.usage()::elsewhere);

@@ -6,38 +6,38 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 
 /** The subjects on which publishers must wait at present. Any thread. */
-public final class PublishHolds {
-    private record Hold(BiPredicate<String, String> matches, CompletableFuture<Void> ended) {}
+public final class PublishPauses {
+    private record Pause(BiPredicate<String, String> matches, CompletableFuture<Void> ended) {}
 
-    private final CopyOnWriteArrayList<Hold> holds = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<Pause> pauses = new CopyOnWriteArrayList<>();
 
     /** Read for every message. */
     private volatile boolean any;
 
     public synchronized void add(BiPredicate<String, String> matches, CompletionStage<Void> until) {
-        Hold hold = new Hold(matches, new CompletableFuture<>());
-        holds.add(hold);
+        Pause pause = new Pause(matches, new CompletableFuture<>());
+        pauses.add(pause);
         any = true;
         var _ = until.whenComplete((_, _) -> {
-            remove(hold);
-            hold.ended.complete(null);
+            remove(pause);
+            pause.ended.complete(null);
         });
     }
 
-    private synchronized void remove(Hold hold) {
-        holds.remove(hold);
-        any = !holds.isEmpty();
+    private synchronized void remove(Pause pause) {
+        pauses.remove(pause);
+        any = !pauses.isEmpty();
     }
 
     public boolean any() {
         return any;
     }
 
-    /** The end of a hold on this subject, or null when there is none. */
+    /** The end of a pause on this subject, or null when there is none. */
     public CompletionStage<Void> find(String account, String subject) {
-        for (Hold hold : holds) {
-            if (hold.matches.test(account, subject)) {
-                return hold.ended;
+        for (Pause pause : pauses) {
+            if (pause.matches.test(account, subject)) {
+                return pause.ended;
             }
         }
         return null;

@@ -3,11 +3,11 @@ package io.penstock.jetstream.host;
 import java.util.function.Consumer;
 
 /** Makes the clients of a group wait, on all nodes. Calls and callbacks are on any thread, and every callback runs. */
-public interface ClientHolds {
-    ClientHolds NONE = new ClientHolds() {};
+public interface ClientPauses {
+    ClientPauses NONE = new ClientPauses() {};
 
-    /** @param drained runs once the messages that were sent before the hold have reached this node */
-    default void hold(String group, Runnable drained) {
+    /** @param drained runs once the messages that were sent before the pause have reached this node */
+    default void pause(String group, Runnable drained) {
         drained.run();
     }
 

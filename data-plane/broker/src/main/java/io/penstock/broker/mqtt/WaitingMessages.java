@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds live messages, in order, until the queue has delivered those that were routed before them, or until a change of
+ * Delays live messages, in order, until the queue has delivered those that were routed before them, or until a change of
  * subscriptions has decided whether the queue delivers them itself. At a bound they are sent regardless, so a message can
  * come early or twice but is not lost. Any lane may add, and the connection's loop sends.
  */
-final class HeldMessages {
+final class WaitingMessages {
     /** Above this, messages stop waiting for the queue's deliveries. */
     private static final int MAX_ORDERED_BYTES = 256 * 1024;
 
@@ -35,7 +35,7 @@ final class HeldMessages {
      * @param after the queued message that must be sent first
      * @param sequence of a message whose source is undecided, else 0
      */
-    private record Held(MqttMessage message, String reply, Match match, boolean own, long after, long sequence) {
+    private record Entry(MqttMessage message, String reply, Match match, boolean own, long after, long sequence) {
         int size() {
             return ENTRY_BYTES + message.size() + (reply == null ? 0 : reply.length());
         }
@@ -45,7 +45,7 @@ final class HeldMessages {
     private final UserConnection connection;
     private final SubscriptionChanges changes;
     private final PublishEncoder encoder;
-    private final Queue<Held> added = new ConcurrentLinkedQueue<>();
+    private final Queue<Entry> added = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -55,17 +55,17 @@ final class HeldMessages {
     /** {@link #sent} as other lanes may rely on it: the output up to it has been handed to the socket's queue. */
     private volatile long handedOver;
 
-    private final ArrayDeque<Held> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
 
     /** The highest sequence that the queue has delivered, or that messages no longer wait for. */
     private long sent;
 
-    /** The highest sequence among the held messages that turned out to be the queue's. */
+    /** The highest sequence among the waiting messages that turned out to be the queue's. */
     private long dropped;
 
     private Future<?> timer;
 
-    HeldMessages(AttachedClient client, SubscriptionChanges changes) {
+    WaitingMessages(AttachedClient client, SubscriptionChanges changes) {
         this.client = client;
         this.connection = client.connection();
         this.changes = changes;
@@ -82,18 +82,18 @@ final class HeldMessages {
      *
      * @param undecided the message's sequence if its source is undecided, else 0
      */
-    boolean hold(Lane from, Envelope message, Match match, long undecided) {
+    boolean add(Lane from, Envelope message, Match match, long undecided) {
         long ahead = bytes.get();
         long after = expected.get();
         if ((ahead == 0 && undecided == 0 && after <= handedOver) || ahead > MAX_BYTES) {
             return false;
         }
         MqttMessage copy = new MqttMessage(message.subject(), message.headers(), message.payload());
-        Held held = new Held(copy, message.reply(), match, message.connection() == connection, after, undecided);
-        from.spend(16 + held.size() / 64);
+        Entry entry = new Entry(copy, message.reply(), match, message.connection() == connection, after, undecided);
+        from.spend(16 + entry.size() / 64);
         from.outbox(connection).passFrom(0);
-        bytes.addAndGet(held.size());
-        added.add(held);
+        bytes.addAndGet(entry.size());
+        added.add(entry);
         if (scheduled.compareAndSet(false, true)) {
             client.events().execute(() -> {
                 scheduled.set(false);
@@ -117,17 +117,17 @@ final class HeldMessages {
         long left = bytes.get();
         long released = 0;
         while (!waiting.isEmpty()) {
-            Held held = waiting.peek();
-            Source source = held.sequence == 0 || undecidedToo
+            Entry entry = waiting.peek();
+            Source source = entry.sequence == 0 || undecidedToo
                     ? Source.LIVE
-                    : changes.sourceOf(held.message.subject(), held.sequence, held.own);
+                    : changes.sourceOf(entry.message.subject(), entry.sequence, entry.own);
             if (source == Source.QUEUE) {
-                dropped = Math.max(dropped, held.sequence);
-                expect(held.sequence);
-            } else if (!undecidedToo && mustWait(held, source, left - released)) {
+                dropped = Math.max(dropped, entry.sequence);
+                expect(entry.sequence);
+            } else if (!undecidedToo && mustWait(entry, source, left - released)) {
                 break;
             } else {
-                write(held);
+                write(entry);
             }
             released += waiting.remove().size();
         }
@@ -139,8 +139,8 @@ final class HeldMessages {
 
     private void takeAdded() {
         int before = waiting.size();
-        for (Held held = added.poll(); held != null; held = added.poll()) {
-            waiting.add(held);
+        for (Entry entry = added.poll(); entry != null; entry = added.poll()) {
+            waiting.add(entry);
         }
         if (waiting.size() > before) {
             // What their lanes wrote earlier goes first.
@@ -148,16 +148,16 @@ final class HeldMessages {
         }
     }
 
-    private boolean mustWait(Held held, Source source, long heldBytes) {
+    private boolean mustWait(Entry entry, Source source, long heldBytes) {
         return source == Source.UNDECIDED
                 ? heldBytes <= MAX_WAITING_BYTES
-                : Math.max(held.after, dropped) > sent && heldBytes <= MAX_ORDERED_BYTES;
+                : Math.max(entry.after, dropped) > sent && heldBytes <= MAX_ORDERED_BYTES;
     }
 
-    private void write(Held held) {
-        MessageProperties properties = MessageProperties.of(held.message.headers());
-        int firstByte = PublishEncoder.firstByte(0, false, held.match.retainAsPublished() && properties.retain());
-        encoder.write(firstByte, 0, held.message, properties, held.reply, held.match);
+    private void write(Entry entry) {
+        MessageProperties properties = MessageProperties.of(entry.message.headers());
+        int firstByte = PublishEncoder.firstByte(0, false, entry.match.retainAsPublished() && properties.retain());
+        encoder.write(firstByte, 0, entry.message, properties, entry.reply, entry.match);
     }
 
     /** The queue may have dropped the expected message, or the client's window may stay full. */

@@ -8,7 +8,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.ApiSubjects;
-import io.penstock.jetstream.host.ClientHolds;
+import io.penstock.jetstream.host.ClientPauses;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.protocol.Subjects;
@@ -21,12 +21,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Holds clients' messages on the nodes where they enter the cluster. Each is routed once, to one leader, so none is stored
+ * Pauses clients' messages on the nodes where they enter the cluster. Each is routed once, to one leader, so none is stored
  * twice or out of order. Owned by the control loop.
  */
-public final class ClusterHolds implements ClientHolds {
-    /** Ends a hold whose leader has failed; below the default timeout of most clients. */
-    private static final long MAX_HOLD_NANOS = 4_000_000_000L;
+public final class ClusterPauses implements ClientPauses {
+    /** Ends a pause whose leader has failed; below the default timeout of most clients. */
+    private static final long MAX_PAUSE_NANOS = 4_000_000_000L;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String API = "$JS.API.";
@@ -39,9 +39,9 @@ public final class ClusterHolds implements ClientHolds {
     private final ClusterTraffic traffic;
     private final GroupLoop loop;
     private final String domainApi;
-    private final Map<Key, CompletableFuture<Void>> holds = new HashMap<>();
+    private final Map<Key, CompletableFuture<Void>> pauses = new HashMap<>();
 
-    public ClusterHolds(GroupHosts hosts, MetaMachine machine, PeerRpc rpc, ClusterTraffic traffic) {
+    public ClusterPauses(GroupHosts hosts, MetaMachine machine, PeerRpc rpc, ClusterTraffic traffic) {
         this.hosts = hosts;
         this.machine = machine;
         this.rpc = rpc;
@@ -57,7 +57,7 @@ public final class ClusterHolds implements ClientHolds {
     }
 
     @Override
-    public void hold(String group, Runnable drained) {
+    public void pause(String group, Runnable drained) {
         PeerRequest.Hold request = new PeerRequest.Hold(group);
         loop.execute(() -> rpc.askAll(receivers(request), request, TIMEOUT, _ -> drained.run()));
     }
@@ -88,15 +88,15 @@ public final class ClusterHolds implements ClientHolds {
 
     private void begin(Key key) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        traffic.hold((account, subject) -> isFor(key.group(), account, subject), ended);
+        traffic.pause((account, subject) -> isFor(key.group(), account, subject), ended);
         end(key);
-        holds.put(key, ended);
-        GroupLoop.Timer timeout = loop.schedule(MAX_HOLD_NANOS, () -> end(key));
+        pauses.put(key, ended);
+        GroupLoop.Timer timeout = loop.schedule(MAX_PAUSE_NANOS, () -> end(key));
         var _ = ended.thenRun(timeout::cancel);
     }
 
     private void end(Key key) {
-        CompletableFuture<Void> ended = holds.remove(key);
+        CompletableFuture<Void> ended = pauses.remove(key);
         if (ended != null) {
             ended.complete(null);
         }
