@@ -87,7 +87,7 @@ final class NatsPublisher implements Consumer<byte[]> {
             connection.send(OK);
         }
 
-        if (connection.workerHolds.held() > 0 && message.subjectSlice().startsWith(ACK)) {
+        if (connection.workerHolds.charged() > 0 && message.subjectSlice().startsWith(ACK)) {
             connection.workerHolds.answered(message.subject(), message.payload());
         }
         if (connection.acks != null && !message.replySlice().isEmpty()) {

@@ -103,7 +103,7 @@ public final class SubscriptionMemory implements MemoryHolder {
     }
 
     @Override
-    public long held() {
+    public long charged() {
         return charged.get();
     }
 

@@ -27,7 +27,7 @@ public final class HoldTicker {
 
     private void tick() {
         scheduled.set(false);
-        if (holds.held() > 0) {
+        if (holds.charged() > 0) {
             task.run();
             start();
         }

@@ -167,7 +167,7 @@ public final class WorkerHolds implements MemoryHolder {
     }
 
     @Override
-    public long held() {
+    public long charged() {
         return charged;
     }
 

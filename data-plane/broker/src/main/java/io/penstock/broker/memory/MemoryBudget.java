@@ -121,7 +121,7 @@ public final class MemoryBudget {
     private boolean isLargest(MemoryShare share) {
         MemoryShare known = largest;
         long now = nanoTime.getAsLong();
-        if (known == null || now - scannedAt > RESCAN_NANOS || (known != share && share.held() >= known.held())) {
+        if (known == null || now - scannedAt > RESCAN_NANOS || (known != share && share.charged() >= known.charged())) {
             known = findLargest(share);
             largest = known;
             scannedAt = now;
@@ -132,12 +132,12 @@ public final class MemoryBudget {
     /** The largest share; {@code first} wins a tie and may be null. */
     private MemoryShare findLargest(MemoryShare first) {
         MemoryShare found = first;
-        long most = first == null ? 0 : first.held();
+        long most = first == null ? 0 : first.charged();
         for (MemoryShare share : shares) {
-            long held = share.held();
-            if (held > most) {
+            long charged = share.charged();
+            if (charged > most) {
                 found = share;
-                most = held;
+                most = charged;
             }
         }
         return found;
@@ -159,7 +159,7 @@ public final class MemoryBudget {
         Map<MemoryShare, Iterator<Victim>> candidates = new HashMap<>();
         Queue<Remaining> bySize =
                 new PriorityQueue<>(Comparator.comparingLong(Remaining::bytes).reversed());
-        shares.forEach(share -> bySize.add(new Remaining(share, share.held() - freed.getOrDefault(share, 0L))));
+        shares.forEach(share -> bySize.add(new Remaining(share, share.charged() - freed.getOrDefault(share, 0L))));
         while (used.get() - freeing > downTo) {
             Remaining top = bySize.poll();
             MemoryShare share = top == null || top.bytes() <= 0 ? null : top.share();
@@ -181,7 +181,7 @@ public final class MemoryBudget {
     private Iterator<Victim> largestFirst(MemoryShare share) {
         return share.holders().stream()
                 .filter(holder -> !victims.containsKey(holder))
-                .map(holder -> new Victim(holder, share, holder.held()))
+                .map(holder -> new Victim(holder, share, holder.charged()))
                 .filter(victim -> victim.bytes() > 0)
                 .sorted(Comparator.comparingLong(Victim::bytes).reversed())
                 .iterator();
@@ -217,7 +217,7 @@ public final class MemoryBudget {
                     limit,
                     action,
                     share.owner(),
-                    share.held());
+                    share.charged());
         }
     }
 
@@ -227,7 +227,7 @@ public final class MemoryBudget {
                 used.get(),
                 limit,
                 top == null ? "" : top.owner(),
-                top == null ? 0 : top.held(),
+                top == null ? 0 : top.charged(),
                 refusals.sum(),
                 evictions.sum());
     }

@@ -4,7 +4,7 @@ package io.penstock.broker.memory;
 public interface MemoryHolder {
 
     /** Bytes that it keeps alive; from any thread. */
-    long held();
+    long charged();
 
     /** Gives up the memory, now or soon, and then runs {@code done}. Called from any thread; must not block. */
     void evict(Runnable done);

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryShare {
     private final MemoryBudget budget;
     private final String owner;
-    private final AtomicLong held = new AtomicLong();
+    private final AtomicLong charged = new AtomicLong();
     private final Set<MemoryHolder> holders = ConcurrentHashMap.newKeySet();
 
     MemoryShare(MemoryBudget budget, String owner) {
@@ -18,7 +18,7 @@ public final class MemoryShare {
 
     /** Charges memory that cannot be refused. Above the limit, holders of the largest share are evicted. */
     public void charge(long bytes) {
-        held.addAndGet(bytes);
+        charged.addAndGet(bytes);
         budget.add(bytes);
     }
 
@@ -33,7 +33,7 @@ public final class MemoryShare {
 
     /** Charges memory that the account can do without. It gets at most half of what the others leave of 3/4 of the budget. */
     public boolean tryChargeSpare(long bytes) {
-        if (held.get() + 2 * bytes > budget.spare()) {
+        if (charged.get() + 2 * bytes > budget.spare()) {
             return false;
         }
         charge(bytes);
@@ -42,11 +42,11 @@ public final class MemoryShare {
 
     /** Whether the account has half of what {@link #tryChargeSpare} would give it. */
     public boolean isShortOfSpare() {
-        return 3 * held.get() > budget.spare();
+        return 3 * charged.get() > budget.spare();
     }
 
     public void release(long bytes) {
-        held.addAndGet(-bytes);
+        charged.addAndGet(-bytes);
         budget.subtract(bytes);
     }
 
@@ -55,8 +55,8 @@ public final class MemoryShare {
         return budget.presses(this);
     }
 
-    public long held() {
-        return held.get();
+    public long charged() {
+        return charged.get();
     }
 
     public void add(MemoryHolder holder) {

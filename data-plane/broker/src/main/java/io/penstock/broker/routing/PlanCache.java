@@ -60,7 +60,7 @@ final class PlanCache implements MemoryHolder {
     }
 
     @Override
-    public long held() {
+    public long charged() {
         return charged.get();
     }
 

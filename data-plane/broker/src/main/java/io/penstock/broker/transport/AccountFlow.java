@@ -39,7 +39,7 @@ public final class AccountFlow extends Backlog {
 
     private final MemoryHolder holder = new MemoryHolder() {
         @Override
-        public long held() {
+        public long charged() {
             return weight();
         }
 

@@ -108,7 +108,7 @@ final class InputMemory implements MemoryHolder {
     }
 
     @Override
-    public long held() {
+    public long charged() {
         return charged;
     }
 

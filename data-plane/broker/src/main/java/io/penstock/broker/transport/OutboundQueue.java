@@ -58,7 +58,7 @@ public final class OutboundQueue extends Backlog {
 
     private final MemoryHolder holder = new MemoryHolder() {
         @Override
-        public long held() {
+        public long charged() {
             return weight();
         }
 

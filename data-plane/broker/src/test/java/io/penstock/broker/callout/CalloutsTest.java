@@ -74,16 +74,16 @@ class CalloutsTest {
                 neighbour.internalClient(ConnectionKind.ACCOUNT).publish(request.reply(), null, new byte[0], tooLarge);
                 return 1;
             });
-            long idle = neighbour.memory().subscriptions().held();
+            long idle = neighbour.memory().subscriptions().charged();
             for (int i = 0; i < Callouts.MAX_PENDING; i++) {
                 assertThat(ask(callouts, silent)).isNotDone();
             }
 
             assertThat(detail(ask(callouts, silent))).isEqualTo("Too many auth callouts are pending");
-            assertThat(silent.memory().subscriptions().held()).isGreaterThan(Callouts.MAX_PENDING);
+            assertThat(silent.memory().subscriptions().charged()).isGreaterThan(Callouts.MAX_PENDING);
             assertThat(detail(ask(callouts, neighbour))).endsWith("is too large");
             TestingSide.await(() -> neighbour.subscriptions().size() == 1
-                    && neighbour.memory().subscriptions().held() == idle);
+                    && neighbour.memory().subscriptions().charged() == idle);
         }
     }
 

@@ -320,9 +320,9 @@ class TenantKeysTest {
         assertRefused(named("a", numbered("id:" + "x".repeat(200), 64)), "fill its template");
 
         TestingWire wire = admitted(named("a", numbered("id:", 64)));
-        assertThat(in(node).memory().subscriptions().held()).isGreaterThan(500_000);
+        assertThat(in(node).memory().subscriptions().charged()).isGreaterThan(500_000);
         wire.close();
-        await(() -> in(node).memory().subscriptions().held() < 100_000);
+        await(() -> in(node).memory().subscriptions().charged() < 100_000);
     }
 
     @Test

@@ -24,7 +24,7 @@ class MemoryBudgetTest {
         }
 
         @Override
-        public long held() {
+        public long charged() {
             return bytes;
         }
 

@@ -98,7 +98,7 @@ class BoundedMemoryTest {
         RawClient ofB = connect("b");
         Account b = server.broker.accounts().find("B");
         // B has a reader that lags as well, by less than A's will.
-        for (int i = 0; b.memory().output().held() < MIB; i++) {
+        for (int i = 0; b.memory().output().charged() < MIB; i++) {
             ofB.exchange(Traffic.publish("late", i, 100_000));
         }
         List<RawClient> slow = List.of(connect("a"), connect("a"));

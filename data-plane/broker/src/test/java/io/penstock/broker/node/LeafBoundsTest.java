@@ -204,12 +204,12 @@ class LeafBoundsTest {
                 IntStream.range(0, 10_000).mapToObj(i -> "LS+ s." + i + "\r\n").collect(Collectors.joining()));
         leaf.until("the account holds most of the memory");
         MemoryShare share = hub.account(0, "A").memory().subscriptions();
-        assertThat(share.held()).isLessThan(1 << 20);
+        assertThat(share.charged()).isLessThan(1 << 20);
         hub.client(0, "b", "still.welcome");
         assertThat(hub.account(0, "B").hasInterest("still.welcome")).isTrue();
 
         leaf.close();
-        await("the memory to be free", () -> share.held() == 0);
+        await("the memory to be free", () -> share.charged() == 0);
     }
 
     @Test

@@ -77,7 +77,7 @@ class LeafFuzzTest {
             tenant.close();
             await(
                     "all links to end",
-                    () -> hub.account(0, "A").memory().subscriptions().held() == 0
+                    () -> hub.account(0, "A").memory().subscriptions().charged() == 0
                             && hub.node(0).leaves().links().isEmpty());
             assertThat(hub.account(0, "A").leafTraffic().inMessages())
                     .as("messages that were understood")

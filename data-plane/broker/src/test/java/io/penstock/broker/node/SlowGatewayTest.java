@@ -65,7 +65,7 @@ class SlowGatewayTest {
     }
 
     private long held(String account) {
-        return east.accounts().getOrCreate(account).memory().output().held();
+        return east.accounts().getOrCreate(account).memory().output().charged();
     }
 
     @Test

@@ -64,7 +64,7 @@ class WorkerHoldsTest {
     }
 
     private static long charged(Account account) {
-        return account.memory().subscriptions().held();
+        return account.memory().subscriptions().charged();
     }
 
     @Test

@@ -30,7 +30,7 @@ class SharingMemoryTest {
     }
 
     private static long held(TestingBroker node, String account) {
-        return node.broker().accounts().find(account).memory().subscriptions().held();
+        return node.broker().accounts().find(account).memory().subscriptions().charged();
     }
 
     @Test

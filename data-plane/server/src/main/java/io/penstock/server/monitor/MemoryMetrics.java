@@ -43,13 +43,13 @@ final class MemoryMetrics {
                 "penstock_direct_allocation_failures", "Times direct memory ran out.", stats.allocationFailures());
         for (Account account : broker.accounts().accounts()) {
             AccountMemory memory = account.memory();
-            held(account.name(), name(MemoryKind.OUTPUT), memory.output().held());
-            held(account.name(), name(MemoryKind.INPUT), memory.input().held());
+            held(account.name(), name(MemoryKind.OUTPUT), memory.output().charged());
+            held(account.name(), name(MemoryKind.INPUT), memory.input().charged());
             held(
                     account.name(),
                     name(MemoryKind.SUBSCRIPTIONS),
-                    memory.subscriptions().held());
-            held(account.name(), name(MemoryKind.PLANS), memory.plans().held());
+                    memory.subscriptions().charged());
+            held(account.name(), name(MemoryKind.PLANS), memory.plans().charged());
         }
     }
 
