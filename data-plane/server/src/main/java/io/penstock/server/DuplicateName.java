@@ -3,8 +3,8 @@ package io.penstock.server;
 import java.util.Optional;
 
 /**
- * Tells a second process under a running node's name from a restart, whose routes are also refused until the peers have
- * found the old ones dead. Any thread.
+ * Detects that another running process has this node's name. A refused route does not prove that: peers also refuse a
+ * restarted node until they have closed its old routes. Any thread.
  */
 final class DuplicateName {
     /** Longer than peers take to close the routes of a dead process. */

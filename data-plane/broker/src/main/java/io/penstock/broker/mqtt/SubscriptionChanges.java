@@ -79,7 +79,7 @@ final class SubscriptionChanges {
         return CHANGE_BYTES + 4L * change.text.length();
     }
 
-    /** Whether a change may lie after this sequence. If not, the table decides. */
+    /** Whether a subscription may have changed after this message was queued. If none did, the table is accurate for it. */
     boolean affects(long sequence) {
         List<Change> all = changes;
         return !all.isEmpty() && all.getLast().from > sequence;
