@@ -41,17 +41,8 @@ final class RegionRpc {
         subscribe(inbox + "*", (subject, reply, body) -> finish(subject, body));
     }
 
-    private interface Receiver {
-        void receive(String subject, String reply, byte[] body);
-    }
-
-    private void subscribe(String pattern, Receiver receiver) {
-        subscriptions.add(system.subscribe(pattern, message -> {
-            String subject = message.subject();
-            String reply = message.reply();
-            byte[] body = Messages.payload(message);
-            control.execute(() -> receiver.receive(subject, reply, body));
-        }));
+    private void subscribe(String pattern, Messages.Receiver receiver) {
+        subscriptions.add(system.subscribe(pattern, Messages.onLoop(control::execute, receiver)));
     }
 
     /** Hears what {@link #broadcast} sends, from every region. */

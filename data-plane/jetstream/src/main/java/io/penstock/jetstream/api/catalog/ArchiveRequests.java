@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.archive.ArchiveJobs;
 import io.penstock.jetstream.archive.LostObject;
 import io.penstock.jetstream.host.GroupHost;
@@ -66,20 +67,15 @@ public final class ArchiveRequests {
                         .purged(
                                 Subjects.toUtf8(message.subject().substring(PURGE.length())),
                                 hosts.control().loop().now()));
-        InternalSubscription own = system.subscribe(PREFIX + "*", message -> {
-            byte[] body = new byte[message.payloadLength()];
-            message.copyPayload(body, 0);
-            String action = message.subject().substring(PREFIX.length());
-            String reply = message.reply();
-            hosts.control().execute(() -> requests.handle(action, body, reply));
-        });
+        InternalSubscription own = system.subscribe(PREFIX + "*", Messages.onLoop(hosts.control()::execute, requests::handle));
         return () -> {
             purges.close();
             own.close();
         };
     }
 
-    private void handle(String action, byte[] json, String reply) {
+    private void handle(String subject, String reply, byte[] json) {
+        String action = subject.substring(PREFIX.length());
         try {
             Body body = json.length == 0 ? new Body("", "") : JetStreamJson.read(json, Body.class, true);
             if (action.equals("LIST")) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.aside.KeptItem;
 import io.penstock.jetstream.aside.KeptRegistry;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -90,12 +91,7 @@ public final class StoreRequests {
     }
 
     private InternalSubscription subscribe(Action action) {
-        return system.subscribe(PREFIX + action, message -> {
-            byte[] body = new byte[message.payloadLength()];
-            message.copyPayload(body, 0);
-            String reply = message.reply();
-            hosts.control().execute(() -> handle(action, body, reply));
-        });
+        return system.subscribe(PREFIX + action, Messages.onLoop(hosts.control()::execute, (_, reply, body) -> handle(action, body, reply)));
     }
 
     private void handle(Action action, byte[] json, String reply) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
@@ -61,18 +62,15 @@ public final class RecoveryRequests {
     }
 
     public void serve(InternalClient client) {
-        subscription = client.subscribe(SUBJECT, message -> {
-            byte[] body = new byte[message.payloadLength()];
-            message.copyPayload(body, 0);
-            String reply = message.reply();
-            loop.execute(() -> whenResponsible(() -> handle(body, answer -> {
+        subscription = client.subscribe(SUBJECT, Messages.onLoop(loop, (_, reply, body) -> {
+            whenResponsible(() -> handle(body, answer -> {
                 if (reply != null) {
                     answer.put("type", TYPE).put("server", settings.name()).put("cluster", settings.cluster());
                     client.publish(reply, null, Headers.NONE, JetStreamJson.write(answer));
                     client.flush();
                 }
-            })));
-        });
+            }));
+        }));
     }
 
     public void stop() {

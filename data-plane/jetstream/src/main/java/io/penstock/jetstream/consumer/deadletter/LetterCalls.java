@@ -52,11 +52,7 @@ public final class LetterCalls {
         end();
         if (subscription == null && account.client() != null) {
             inbox = INBOX + Advisories.id(account.loopContext().random()) + Long.toString(loop.now(), 36) + ".";
-            subscription = account.client().subscribe(inbox + "*", message -> {
-                String subject = message.subject();
-                byte[] payload = Messages.payload(message);
-                loop.execute(() -> answered(subject, payload));
-            });
+            subscription = account.client().subscribe(inbox + "*", Messages.onLoop(loop, (subject, _, payload) -> answered(subject, payload)));
         }
         ByteWriter body = new ByteWriter(256);
         request.write(body);

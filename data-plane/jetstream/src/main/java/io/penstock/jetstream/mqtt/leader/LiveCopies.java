@@ -56,11 +56,9 @@ final class LiveCopies {
     }
 
     void start() {
-        interest.only(Map.of(inbox + "*", message -> {
-            String reply = message.subject();
-            byte[] answer = Messages.payload(message);
-            queue.stream().group().loop().execute(() -> settle(reply, errorIn(answer)));
-        }));
+        interest.only(Map.of(
+                inbox + "*",
+                Messages.onLoop(queue.stream().group().loop(), (reply, _, answer) -> settle(reply, errorIn(answer)))));
     }
 
     void stop() {
