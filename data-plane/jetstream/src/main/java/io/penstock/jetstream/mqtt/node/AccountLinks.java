@@ -11,19 +11,26 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.link.LinkClient;
+import io.penstock.jetstream.mqtt.link.StreamCreation;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.Push;
 import io.penstock.jetstream.mqtt.wire.Request;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The links that one account's connections on this node share. Owned by {@link #loop}, except where noted. */
 final class AccountLinks implements LinkClient.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(AccountLinks.class);
+
     private static final long COUNT_DELAY_NANOS = 500_000_000L;
     private static final long COUNT_TIMEOUT_NANOS = 60_000_000_000L;
 
@@ -70,7 +77,7 @@ final class AccountLinks implements LinkClient.Listener {
 
     private void start() {
         HostedAccount hosted = host.account(account.name());
-        creation = new StreamCreation(hosted, () -> options.get().streamReplicas(), this::refuseConnecting);
+        creation = new StreamCreation(hosted.context(), host::assignments, this::creationRefused);
         growth = new ReplicaGrowth(hosted, () -> options.get().streamReplicas());
         queue = new LinkClient(hosted.context(), MqttStreams.QUEUE, this);
         streams = new StreamFinder(hosted.context());
@@ -81,13 +88,13 @@ final class AccountLinks implements LinkClient.Listener {
     /** A request can outlive its connection and the streams' deletion, and must not bring them back. */
     private void createRetained() {
         if (isNeeded() && creation.exists(MqttStreams.QUEUE)) {
-            creation.createMissing();
+            createStreams();
         }
     }
 
     void add(long connection, Member member) {
         members.put(connection, member);
-        creation.createMissing();
+        createStreams();
         growth.check();
     }
 
@@ -99,6 +106,17 @@ final class AccountLinks implements LinkClient.Listener {
         members.remove(connection);
         if (members.isEmpty() && !queue.isOpen()) {
             queue.close();
+        }
+    }
+
+    private void createStreams() {
+        creation.createMissing(options.get().streamReplicas(), MqttStreams.QUEUE, MqttStreams.RETAINED);
+    }
+
+    private void creationRefused(ApiError error) {
+        if (error.errCode() != JsError.CLUSTER_NOT_AVAIL.code()) {
+            LOG.warn("the MQTT streams of account {} cannot be created: {}", account.name(), error.description());
+            refuseConnecting("the MQTT streams cannot be created: " + error.description());
         }
     }
 
@@ -122,7 +140,7 @@ final class AccountLinks implements LinkClient.Listener {
                 .filter(member -> !member.isConnecting())
                 .forEach(member -> member.end(Failure.REMOVED, "the account's MQTT sessions were deleted"));
         if (members.values().stream().anyMatch(Member::isConnecting)) {
-            creation.createMissing();
+            createStreams();
         }
     }
 
