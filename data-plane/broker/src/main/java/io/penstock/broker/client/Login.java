@@ -94,6 +94,7 @@ public final class Login {
     }
 
     private void authenticated(AuthResult answer) {
+        assert connection.lane.checkCurrent();
         if (stage != Stage.AUTHENTICATING) {
             return;
         }
@@ -155,6 +156,7 @@ public final class Login {
     }
 
     void replacePermissions(Permissions changed) {
+        assert connection.lane.checkCurrent();
         if (stage != Stage.CONNECTED) {
             return;
         }
@@ -174,12 +176,14 @@ public final class Login {
     }
 
     void replaceIdentity(Identity changed) {
+        assert connection.lane.checkCurrent();
         identity = changed;
         scheduleExpiry();
     }
 
     /** Works out the limits from those of user, account and server. */
     void refreshLimits(boolean announce) {
+        assert connection.lane.checkCurrent();
         LocalAccount bound = account;
         if (bound == null || stage != Stage.CONNECTED) {
             return;

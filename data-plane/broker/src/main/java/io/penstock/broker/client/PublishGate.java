@@ -48,6 +48,7 @@ final class PublishGate {
     }
 
     private void release(ReadPause pause) {
+        assert connection.lane.checkCurrent();
         byte[] message = waiting;
         waiting = null;
         if (message != null) {

@@ -127,6 +127,7 @@ final class Dialer {
 
     /** Dials what is missing behind an address. */
     private void attend(Target target) {
+        assert mesh.lane().checkCurrent();
         if (stopped || target.self || target.busy || target.removed) {
             return;
         }
@@ -193,6 +194,7 @@ final class Dialer {
     }
 
     private void ended(Target target, RouteDial.Outcome outcome, RouteInfo info, String detail) {
+        assert mesh.lane().checkCurrent();
         target.busy = false;
         if (info != null) {
             target.nodeId = info.node().serverId();

@@ -221,6 +221,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     }
 
     private void judge(RouteConnection route) {
+        assert lane.checkCurrent();
         NodeDescription said = route.remote().node();
         if (stopped) {
             answer(route, ClosedReason.SERVER_SHUTDOWN, null);

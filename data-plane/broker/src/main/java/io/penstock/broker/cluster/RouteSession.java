@@ -338,6 +338,7 @@ final class RouteSession implements RouteSink {
 
     /** The mesh does not take it. */
     void refuse(ClosedReason reason, String error) {
+        assert route.lane.checkCurrent();
         refusal = error;
         noteOwnName(error);
         route.close(reason, error);
@@ -354,6 +355,7 @@ final class RouteSession implements RouteSink {
 
     /** The mesh has taken it. */
     void open() {
+        assert route.lane.checkCurrent();
         if (stage != Stage.JUDGED) {
             return;
         }
@@ -389,6 +391,7 @@ final class RouteSession implements RouteSink {
 
     /** Sends a line that is of no use before the route is open. */
     void sendWhenOpen(byte[] line) {
+        assert route.lane.checkCurrent();
         if (stage == Stage.OPEN) {
             route.send(line);
         }

@@ -172,6 +172,7 @@ final class LeafSession implements RouteSink {
 
     /** Works out the limits from those of user, account and server. */
     void refreshLimits() {
+        assert link.lane.checkCurrent();
         if (!link.isConnected()) {
             return;
         }
@@ -182,6 +183,7 @@ final class LeafSession implements RouteSink {
     }
 
     void scheduleExpiry() {
+        assert link.lane.checkCurrent();
         stopTimer();
         Identity identity = link.identity();
         if (identity.expires() != null) {

@@ -94,6 +94,7 @@ final class RemoteDialer {
     }
 
     private void dial() {
+        assert lane.checkCurrent();
         if (!stopped) {
             int index = Math.floorMod(next++, configured.size() + discovered.size());
             LeafUrl url = index < configured.size() ? configured.get(index) : discovered.get(index - configured.size());

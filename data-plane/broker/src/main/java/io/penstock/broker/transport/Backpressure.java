@@ -140,6 +140,7 @@ public final class Backpressure {
     }
 
     private void stopWaiting() {
+        assert connection.lane.checkCurrent();
         waitTimer.cancel(false);
         holds.remove(ReadHolds.RECEIVER);
     }

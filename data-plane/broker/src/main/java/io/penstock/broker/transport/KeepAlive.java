@@ -125,6 +125,7 @@ public final class KeepAlive {
     }
 
     private void fire() {
+        assert connection.lane.checkCurrent();
         if (connection.isClosing()) {
             return;
         }

@@ -66,6 +66,7 @@ public final class LinkWatch {
     }
 
     private void tick() {
+        assert link.lane.checkCurrent();
         long now = System.nanoTime();
         long sent = link.outbound.progress();
         // While we choose not to read, its PONG and its PINGs may be behind that input.

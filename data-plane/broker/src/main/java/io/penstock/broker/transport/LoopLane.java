@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An event loop with its connections. Reading one connection and writing to sockets each happen in
@@ -18,6 +20,7 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
  * than it is emptied are paused.
  */
 public final class LoopLane extends Lane {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopLane.class);
 
     /** Shared by the connections that wait for a turn, so that many busy ones delay a quiet one little more than one. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -62,6 +65,14 @@ public final class LoopLane extends Lane {
 
     boolean isCurrent() {
         return loop.inEventLoop();
+    }
+
+    /** Whether the caller runs on the loop, for an assertion. Logs a failure, because a timer would swallow the error. */
+    public boolean checkCurrent() {
+        if (!isCurrent()) {
+            LOG.error("a call came on the wrong thread", new AssertionError(Thread.currentThread()));
+        }
+        return isCurrent();
     }
 
     /** The {@link System#nanoTime} at which the current turn began. */

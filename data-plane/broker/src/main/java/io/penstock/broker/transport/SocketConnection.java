@@ -307,6 +307,7 @@ public abstract class SocketConnection {
 
     /** Closes for being slow or for want of memory. The reason follows the last whole message that was written. */
     public void closeWithReason(ClosedReason reason) {
+        assert lane.checkCurrent();
         if (closing) {
             return;
         }
@@ -382,6 +383,7 @@ public abstract class SocketConnection {
 
     /** @param lastWord null for none */
     public void closeOnLoop(ClosedReason reason, byte[] lastWord) {
+        assert lane.checkCurrent();
         if (closing) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ public final class StreamFinder {
      * @param done may run before this returns
      */
     public Runnable find(String subject, Consumer<Boolean> done) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         boolean current = catalog.isCurrent();
         boolean found = catalog.acknowledges(account, subject);
         if (found || current) {

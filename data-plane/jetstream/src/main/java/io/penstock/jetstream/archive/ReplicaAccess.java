@@ -7,6 +7,7 @@ import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerRequests;
+import io.penstock.jetstream.loop.OnLoop;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -97,6 +98,7 @@ final class ReplicaAccess {
     }
 
     private void answered(String node, boolean usable, boolean leaving) {
+        assert OnLoop.check(group.loop());
         if (!usable) {
             unusable.add(node);
             return;

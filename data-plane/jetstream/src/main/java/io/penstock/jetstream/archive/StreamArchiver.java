@@ -2,6 +2,7 @@ package io.penstock.jetstream.archive;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ArchivePolicy;
@@ -92,6 +93,7 @@ final class StreamArchiver {
     }
 
     private void step() {
+        assert OnLoop.check(group.loop());
         woken = false;
         blocked = true;
         if (stream.failure() != null || group.streams().diverged(stream.id())) {

@@ -13,6 +13,7 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.HaAssetLimit;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
@@ -44,7 +45,7 @@ final class AssignmentView implements Assignments {
     }
 
     void advance(MetaState next, long nextIndex) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         state = next;
         index = nextIndex;
     }
@@ -110,7 +111,7 @@ final class AssignmentView implements Assignments {
     /** The answer queues behind the messages for the entries that the control loop has applied by then. */
     @Override
     public void catchUp(Consumer<Boolean> done) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         node.control().execute(() -> {
             RaftGroup log = node.machine().log();
             if (log == null) {

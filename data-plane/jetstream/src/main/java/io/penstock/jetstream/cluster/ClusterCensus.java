@@ -12,6 +12,7 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
@@ -54,7 +55,7 @@ public final class ClusterCensus implements Census {
 
     @Override
     public void count(String account, LoopContext asker, QuotaKey key, boolean reclaim, Consumer<Count> result) {
-        assert asker.loop().inLoop();
+        assert OnLoop.check(asker.loop());
         GroupHost host = hosts.byIndex(asker.index());
         PeerRequest.QuotaCount request = new PeerRequest.QuotaCount(account, key.resource(), key.tier(), reclaim);
         Consumer<List<PeerRequest.QuotaCountReply>> sum = replies -> {

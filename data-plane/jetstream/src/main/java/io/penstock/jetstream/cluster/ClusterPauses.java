@@ -11,6 +11,7 @@ import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.ClientPauses;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.protocol.Subjects;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,6 +97,7 @@ public final class ClusterPauses implements ClientPauses {
     }
 
     private void end(Key key) {
+        assert OnLoop.check(loop);
         CompletableFuture<Void> ended = pauses.remove(key);
         if (ended != null) {
             ended.complete(null);

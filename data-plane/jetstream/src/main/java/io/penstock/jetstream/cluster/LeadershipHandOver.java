@@ -9,6 +9,7 @@ import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.loop.Countdown;
+import io.penstock.jetstream.loop.OnLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,7 @@ public final class LeadershipHandOver {
     }
 
     private void transferAll(Runnable done) {
+        assert OnLoop.check(control);
         List<LocalGroup> all = new ArrayList<>(groups.all());
         if (machine.started()) {
             all.add(new LocalGroup(machine.log(), control));

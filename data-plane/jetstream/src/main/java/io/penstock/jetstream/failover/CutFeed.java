@@ -5,6 +5,7 @@ import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.Cut;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
@@ -152,6 +153,7 @@ final class CutFeed {
     }
 
     private void answerIfReady(Waiting asked) {
+        assert OnLoop.check(loop);
         if (asked != waiting) {
             return;
         }

@@ -5,6 +5,7 @@ import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -145,6 +146,7 @@ final class Round {
     }
 
     void run(Runnable step) {
+        assert OnLoop.check(stream.group().loop());
         try {
             if (running) {
                 step.run();

@@ -5,6 +5,7 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.jetstream.loop.OnLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -121,6 +122,7 @@ public final class Freshness {
         asking = true;
         String leader = log.leader();
         var _ = group.readIndex().whenComplete((index, failure) -> {
+            assert OnLoop.check(loop);
             asking = false;
             if (failure == null && role == Role.FOLLOWER) {
                 caughtUpAt = now;

@@ -6,6 +6,7 @@ import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -152,7 +153,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     @Override
     public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         batcher.sawTime(timestampNanos);
         Batcher.Entry own = attachment instanceof Batcher.Entry e ? e : null;
         int records = entry == null
@@ -196,6 +197,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     @Override
     public void applied(long index) {
+        assert OnLoop.check(loop());
         runReleased();
         reads.applied(index);
         if (leading) {
@@ -206,6 +208,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     @Override
     public void failed(Object attachment, Throwable cause) {
+        assert OnLoop.check(loop());
         boolean proposed = !(cause instanceof NotProposedException);
         if (proposed) {
             LOG.warn("group {}: it is unknown whether a log entry was committed: {}", name(), cause.getMessage());
@@ -227,7 +230,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     @Override
     public void roleChanged(ReplicatedLog.Role role, String newLeader, long term) {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         if (!newLeader.equals(leader)) {
             leader = newLeader;
             leaderSince = leader.isEmpty() ? 0 : loop().now();

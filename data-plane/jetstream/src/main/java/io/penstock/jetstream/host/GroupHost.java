@@ -11,6 +11,7 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.storage.StoreFactory;
 import java.util.Collection;
 import java.util.Objects;
@@ -66,6 +67,7 @@ public final class GroupHost {
 
     /** Begins or ends to answer accounts. */
     void serving(boolean wanted) {
+        assert OnLoop.check(loop());
         if (serving != wanted) {
             serving = wanted;
             accounts.values().forEach(wanted ? HostedAccount::serve : HostedAccount::unsubscribe);
@@ -78,6 +80,7 @@ public final class GroupHost {
 
     /** Stops serving: waiting requests are told, what is gathered goes into the logs. */
     public void stop() {
+        assert OnLoop.check(loop());
         if (stopped) {
             return;
         }
@@ -93,7 +96,7 @@ public final class GroupHost {
 
     /** Takes in a group; {@link HostedGroup#start} starts it. All solo logs of a node are opened before one is started. */
     public HostedGroup open(String name, ReplicatedLog log, StoreFactory stores, CheckpointParts parts) {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         GroupServices services = new GroupServices(
                 context,
                 () -> assignments,
@@ -113,7 +116,7 @@ public final class GroupHost {
 
     /** Lets a group go: its streams are not led here any more. The caller closes the log and then the stores. */
     public void close(String name) {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         HostedGroup group = groups.remove(name);
         if (group != null) {
             hosts.groups().remove(group);
@@ -128,7 +131,7 @@ public final class GroupHost {
     }
 
     public Collection<HostedGroup> groups() {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         return groups.values();
     }
 
@@ -183,7 +186,7 @@ public final class GroupHost {
 
     /** The account of this name, made when it is not on this loop yet. */
     public HostedAccount account(String name) {
-        assert loop().inLoop();
+        assert OnLoop.check(loop());
         HostedAccount account = accounts.get(name);
         if (account == null) {
             account = new HostedAccount(this, hosts, name, api::handle);

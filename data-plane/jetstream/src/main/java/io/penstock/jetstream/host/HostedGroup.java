@@ -13,6 +13,7 @@ import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.group.LargeAnswers;
 import io.penstock.jetstream.group.LeaderTask;
 import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.move.Exporter;
 import io.penstock.jetstream.move.Reconciler;
 import io.penstock.jetstream.move.UnservedStreams;
@@ -96,7 +97,7 @@ public final class HostedGroup {
 
     /** Opens the streams, applies the log again, begins to work. */
     public void start() {
-        assert applier.loop().inLoop();
+        assert OnLoop.check(applier.loop());
         streams().recover();
         if (solo != null) {
             solo.unopened(this, streams().unopened());
@@ -124,6 +125,7 @@ public final class HostedGroup {
 
     /** Stops serving a solo log's streams, because this node was removed from the cluster. Their files stay. */
     public void retire() {
+        assert OnLoop.check(applier.loop());
         applier.follow();
         leaders.closeReplicas();
     }
@@ -146,6 +148,7 @@ public final class HostedGroup {
 
     /** Replaces this group's files with a snapshot from another replica. */
     public void replaceStreams(GroupSnapshots.Replacement replacement) throws IOException {
+        assert OnLoop.check(applier.loop());
         if (leading()) {
             throw new IllegalStateException("group " + name() + " is led here and needs no copy");
         }
@@ -165,6 +168,7 @@ public final class HostedGroup {
 
     /** Brings every stream in line with the metadata, which has changed as a whole. */
     public void reconcile() {
+        assert OnLoop.check(applier.loop());
         if (leading()) {
             reconciler.all();
         }
@@ -189,6 +193,7 @@ public final class HostedGroup {
 
     /** Answers another replica, or the group that a stream moves to or comes from. */
     CompletionStage<byte[]> answer(PeerQuestion question) {
+        assert OnLoop.check(applier.loop());
         if (question.kind() == PeerQuestion.Kind.NEARLY_FULL) {
             return CompletableFuture.completedFuture(new byte[] {(byte) (nearlyFull() ? 1 : 0)});
         }
@@ -246,6 +251,7 @@ public final class HostedGroup {
 
     /** @param asker the account that asked for the transfer; empty for none */
     public CompletionStage<Void> transferLeadership(String successor, String asker) {
+        assert OnLoop.check(applier.loop());
         if (!transfer.isDone()) {
             return transfer.exceptionally(_ -> null).thenCompose(_ -> transferLeadership(successor, asker));
         }

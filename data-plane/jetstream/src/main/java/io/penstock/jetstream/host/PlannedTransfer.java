@@ -3,6 +3,7 @@ package io.penstock.jetstream.host;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.move.LeaderState;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ final class PlannedTransfer {
     }
 
     private void settle() {
+        assert OnLoop.check(loop);
         group.leaders().settle(() -> settled = true);
         await(loop, () -> settled, () -> awaitWrites(MAX_WRITES_NANOS, this::transfer));
     }
@@ -79,6 +81,7 @@ final class PlannedTransfer {
     }
 
     private void transferred(Throwable cause) {
+        assert OnLoop.check(loop);
         failure = cause;
         await(loop, () -> !raft.leader().isEmpty(), () -> {
             if (group.leading() || raft.leader().isEmpty()) {
@@ -90,6 +93,7 @@ final class PlannedTransfer {
     }
 
     private void passOn(boolean serving) {
+        assert OnLoop.check(loop);
         if (!raft.leader().isEmpty()) {
             state.sendTo(raft.leader());
         }

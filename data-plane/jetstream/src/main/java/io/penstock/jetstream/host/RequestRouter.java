@@ -4,6 +4,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.stream.AccountStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -126,6 +127,7 @@ public final class RequestRouter {
     }
 
     private void drain() {
+        assert OnLoop.check(loop);
         draining.set(false);
         long start = loop.steady();
         for (int i = 0; i < CALLS_PER_TURN && !blocked() && loop.steady() - start < TURN_NANOS; i++) {
@@ -183,7 +185,7 @@ public final class RequestRouter {
 
     /** Answers a request now, or forwards it when its stream is on another loop. */
     public void answer(ApiCall call) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         GroupHost owner = owner(call);
         if (owner != call.account().host()) {
             call.continueOn(owner, moved -> moved.account().requests().submit(moved));

@@ -64,7 +64,7 @@ public final class LoopContext {
 
     /** Ends the turn after the tasks that are queued now. */
     public void soon() {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         if (!turnScheduled) {
             turnScheduled = true;
             loop.execute(endTurn);

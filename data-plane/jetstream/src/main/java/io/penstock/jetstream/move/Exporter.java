@@ -4,6 +4,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.LargeAnswers;
 import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
@@ -124,6 +125,7 @@ public final class Exporter {
 
     /** The move may have been called off while the fence was on its way into the log. */
     private void reconsider(StreamLeader stream) {
+        assert OnLoop.check(group.loop());
         StreamAssignment now = group.assignments().get(stream.account().name(), stream.name());
         boolean here = group.leading() && leaders.led(stream.id()) == stream;
         if (here && now != null && now.generation() == stream.machine().generation()) {

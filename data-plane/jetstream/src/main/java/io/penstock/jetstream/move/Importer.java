@@ -10,6 +10,7 @@ import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
@@ -124,6 +125,7 @@ final class Importer implements LeaderTask {
     }
 
     private void advance() {
+        assert OnLoop.check(group.loop());
         if (life.is(State.STOPPED)) {
             return;
         }

@@ -11,8 +11,8 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
-import io.penstock.jetstream.cluster.ClusterPauses;
 import io.penstock.jetstream.cluster.ClusterLeaders;
+import io.penstock.jetstream.cluster.ClusterPauses;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.Controller;
 import io.penstock.jetstream.cluster.GroupOpener;
@@ -43,6 +43,7 @@ import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.storage.disk.Disk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,7 +186,7 @@ public final class ClusterNode implements ClusterMember {
 
     @Override
     public CompletableFuture<Void> start() {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         parts.rpc().serve(() -> {
             if (!stopped && !machine.started()) {
                 form();

@@ -10,6 +10,7 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.repair.GroupCopies;
 import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.storage.StorageException;
@@ -150,6 +151,7 @@ public final class PlacementGroups implements GroupHosting {
 
     private void checkpointAndSetAside(String group, Open open, String reason) {
         var _ = open.checkpointer.round().thenAccept(durable -> {
+            assert OnLoop.check(host.loop());
             if (groups.get(group) != open) {
                 return;
             }

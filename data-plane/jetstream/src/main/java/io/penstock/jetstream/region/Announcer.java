@@ -14,6 +14,7 @@ import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.Countdown;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SkippedSequences;
@@ -195,6 +196,7 @@ final class Announcer implements OwnStreams.Watcher {
     }
 
     private void sendHead() {
+        assert OnLoop.check(control.loop());
         headDue = false;
         if (serves()) {
             rpc.broadcast(HEAD, new Head(control.options().region(), log.end()));

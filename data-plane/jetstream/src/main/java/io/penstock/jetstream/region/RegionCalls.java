@@ -19,6 +19,7 @@ import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.Redirects;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
@@ -216,6 +217,7 @@ final class RegionCalls {
 
     /** Runs {@code next} on the control loop once the subject has a subscriber, or after the wait. */
     private void awaitInterest(InternalClient client, String subject, Runnable next) {
+        assert OnLoop.check(control.loop());
         CompletableFuture<Void> ready = new CompletableFuture<>();
         GroupLoop.Timer timeout = control.loop().schedule(WAIT_NANOS, () -> ready.complete(null));
         InternalClient.InternalSubscription watch = client.watchInterest(subject, present -> {

@@ -4,6 +4,7 @@ import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.storage.disk.Disk;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ public final class RegionNode {
 
     /** After the region's own catalog and census are set, and before any account is enabled. */
     public void start() {
-        assert control.loop().inLoop();
+        assert OnLoop.check(control.loop());
         rpc = new RegionRpc(control, settings.system());
         others = new OtherRegions(hosts, own, settings.view(), rpc, file);
         announcer = new Announcer(control, own, rpc, settings.view());
@@ -73,6 +74,7 @@ public final class RegionNode {
     }
 
     private void gatewaysChanged() {
+        assert OnLoop.check(control.loop());
         if (!stopped) {
             others.look();
         }

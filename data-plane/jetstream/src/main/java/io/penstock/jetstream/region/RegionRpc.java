@@ -6,6 +6,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -75,6 +76,7 @@ final class RegionRpc {
 
     /** @param done gets the answer, or null when there is none in time; always in a later turn */
     <R> void ask(String region, String verb, Object request, Class<R> type, long timeoutNanos, Consumer<R> done) {
+        assert OnLoop.check(control.loop());
         String reply = inbox + ++calls;
         boolean heard = send(PREFIX + in(region, verb), reply, request);
         GroupLoop.Timer timeout = control.loop().schedule(heard ? timeoutNanos : 0, () -> finish(reply, null));
@@ -85,6 +87,7 @@ final class RegionRpc {
     }
 
     private void finish(String reply, byte[] body) {
+        assert OnLoop.check(control.loop());
         Consumer<byte[]> done = waiting.remove(reply);
         if (done != null) {
             done.accept(body);

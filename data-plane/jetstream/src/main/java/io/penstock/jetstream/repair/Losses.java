@@ -7,6 +7,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -86,6 +87,7 @@ public final class Losses {
 
     /** Examines the next segment, if this node leads. */
     void step() {
+        assert OnLoop.check(group.loop());
         suspects.removeIf(suspect -> group.streams().get(suspect.stream) == null);
         if (examining || suspects.isEmpty() || !group.leading()) {
             return;
@@ -135,6 +137,7 @@ public final class Losses {
 
     /** Asks one replica after the other; each answers with those of the sequences that it cannot read either. */
     private void confirm(Suspect suspect, byte[] sequences, List<String> nodes, int asked) {
+        assert OnLoop.check(group.loop());
         if (sequences.length == 0 || !group.leading() || !nodes.containsAll(names(others()))) {
             ended(suspect, Outcome.UNDECIDED);
         } else if (asked == nodes.size()) {

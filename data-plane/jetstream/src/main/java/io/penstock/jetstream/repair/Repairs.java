@@ -5,6 +5,7 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerRequests;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.storage.DamagedCopyException;
@@ -106,6 +107,7 @@ public final class Repairs {
 
     /** A segment of a stream is damaged here. */
     public void damaged(long id, String file, String detail) {
+        assert OnLoop.check(group.loop());
         if (group.streams().get(id) == null) {
             return;
         }
@@ -156,6 +158,7 @@ public final class Repairs {
 
     /** A stream is to be fetched from another replica. */
     public void want(long id, Purpose purpose, String reason) {
+        assert OnLoop.check(group.loop());
         Need need = wanted.get(id);
         if (!group.replicated() || (need != null && (need.purpose == Purpose.REPLACE || purpose == Purpose.MEND))) {
             return;

@@ -2,6 +2,7 @@ package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.header.Headers;
@@ -135,6 +136,7 @@ final class Handshake {
     }
 
     private void answered(long own, byte[] headers, byte[] body) {
+        assert OnLoop.check(stream.group().loop());
         if (!asking) {
             return;
         }

@@ -3,6 +3,7 @@ package io.penstock.jetstream.sourcing;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.Lifecycle;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
@@ -218,6 +219,7 @@ final class SourceLink {
     }
 
     private void work() {
+        assert OnLoop.check(loop);
         if (life.is(State.CLOSED)) {
             return;
         }

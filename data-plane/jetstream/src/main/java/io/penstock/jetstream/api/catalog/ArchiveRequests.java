@@ -11,6 +11,7 @@ import io.penstock.jetstream.archive.LostObject;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -67,7 +68,8 @@ public final class ArchiveRequests {
                         .purged(
                                 Subjects.toUtf8(message.subject().substring(PURGE.length())),
                                 hosts.control().loop().now()));
-        InternalSubscription own = system.subscribe(PREFIX + "*", Messages.onLoop(hosts.control()::execute, requests::handle));
+        InternalSubscription own =
+                system.subscribe(PREFIX + "*", Messages.onLoop(hosts.control()::execute, requests::handle));
         return () -> {
             purges.close();
             own.close();
@@ -75,6 +77,7 @@ public final class ArchiveRequests {
     }
 
     private void handle(String subject, String reply, byte[] json) {
+        assert OnLoop.check(hosts.control().loop());
         String action = subject.substring(PREFIX.length());
         try {
             Body body = json.length == 0 ? new Body("", "") : JetStreamJson.read(json, Body.class, true);

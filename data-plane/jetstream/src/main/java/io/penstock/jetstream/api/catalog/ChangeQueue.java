@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.OnLoop;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class ChangeQueue {
 
     /** Runs a change when those before it are done. It must call {@link #done}. */
     public void add(HostedAccount account, Runnable change) {
-        assert account.host().loop().inLoop();
+        assert OnLoop.check(account.host().loop());
         inFlight.begin(account);
         ArrayDeque<Runnable> queue = waiting.get(account.name());
         if (queue == null) {
@@ -32,7 +33,7 @@ public final class ChangeQueue {
     }
 
     public void done(HostedAccount account) {
-        assert account.host().loop().inLoop();
+        assert OnLoop.check(account.host().loop());
         Runnable next = waiting.get(account.name()).poll();
         if (next == null) {
             waiting.remove(account.name());

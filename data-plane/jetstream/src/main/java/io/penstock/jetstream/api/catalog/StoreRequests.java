@@ -10,6 +10,7 @@ import io.penstock.jetstream.aside.KeptItem;
 import io.penstock.jetstream.aside.KeptRegistry;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -91,10 +92,13 @@ public final class StoreRequests {
     }
 
     private InternalSubscription subscribe(Action action) {
-        return system.subscribe(PREFIX + action, Messages.onLoop(hosts.control()::execute, (_, reply, body) -> handle(action, body, reply)));
+        return system.subscribe(
+                PREFIX + action,
+                Messages.onLoop(hosts.control()::execute, (_, reply, body) -> handle(action, body, reply)));
     }
 
     private void handle(Action action, byte[] json, String reply) {
+        assert OnLoop.check(hosts.control().loop());
         ObjectNode answer = JetStreamJson.object()
                 .put("type", "io.nats.jetstream.api.v1.meta_store_" + lowerCase(action) + "_response")
                 .put("server", server);

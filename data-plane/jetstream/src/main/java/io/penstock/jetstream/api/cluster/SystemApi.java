@@ -20,6 +20,7 @@ import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -116,6 +117,7 @@ public final class SystemApi {
     }
 
     private void handle(Call call) {
+        assert OnLoop.check(host.loop());
         if (call.subject().startsWith(BalancerApi.PREFIX)) {
             handleBalancer(call);
             return;

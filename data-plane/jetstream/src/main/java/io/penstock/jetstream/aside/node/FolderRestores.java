@@ -12,6 +12,7 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -94,6 +95,7 @@ public final class FolderRestores {
     }
 
     private CompletionStage<Restored> begin(KeptArchive kept, String name, boolean current) {
+        assert OnLoop.check(control.loop());
         if (!current) {
             throw JsError.STREAM_RESTORE.raise("the cluster has no metadata leader; restore the item once it has one");
         }

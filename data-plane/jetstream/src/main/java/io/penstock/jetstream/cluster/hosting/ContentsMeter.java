@@ -4,6 +4,7 @@ import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class ContentsMeter {
 
     /** Gives {@code done} the result of a scan that begins after this call. */
     public void measure(Consumer<NodeContents> done) {
-        assert hosts.control().loop().inLoop();
+        assert OnLoop.check(hosts.control().loop());
         if (waiting.size() >= MAX_WAITING && latest != null) {
             done.accept(latest);
             return;

@@ -8,6 +8,7 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.quota.QuotaKey;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public final class GroupUsage {
 
     /** Takes what a node, this one too, reports of the groups it leads. */
     public void report(Map<String, NodeStatus.Contents> led) {
-        assert control.inLoop();
+        assert OnLoop.check(control);
         led.forEach((group, contents) -> {
             if (!lost.contains(group)) {
                 reports.put(group, new Report(contents, new ConcurrentHashMap<>(), control.steady(), null));
@@ -70,7 +71,7 @@ public final class GroupUsage {
 
     /** Takes a report that lists only the accounts whose usage differs from an earlier, full one. */
     public void reportChanges(Map<String, NodeStatus.Contents> base, Map<String, NodeStatus.Contents> changes) {
-        assert control.inLoop();
+        assert OnLoop.check(control);
         changes.forEach((group, changed) -> {
             if (!lost.contains(group)) {
                 NodeStatus.Contents before = new NodeStatus.Contents(usageIn(base, group), changed.haConsumers());
@@ -109,7 +110,7 @@ public final class GroupUsage {
 
     /** Takes what a node reports of one account in the groups it leads. */
     public void report(String account, Map<String, Map<Integer, NodeStatus.Usage>> led) {
-        assert control.inLoop();
+        assert OnLoop.check(control);
         led.forEach((group, usage) -> {
             if (lost.contains(group)) {
                 return;

@@ -6,6 +6,7 @@ import io.penstock.jetstream.assignment.GroupAssignment;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.OnLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class LocalGroups {
      * @return completes on the control loop once the group is open
      */
     public CompletableFuture<Void> open(GroupAssignment assignment, Runnable lost) {
-        assert control.inLoop();
+        assert OnLoop.check(control);
         String name = assignment.group();
         CompletableFuture<Void> opened = wanted.computeIfAbsent(name, absent -> new CompletableFuture<>());
         int loop = place(assignment);
@@ -109,7 +110,7 @@ public final class LocalGroups {
 
     /** Deletes this node's replica of a group. */
     public void remove(String name) {
-        assert control.inLoop();
+        assert OnLoop.check(control);
         if (wanted.remove(name) != null) {
             open.remove(name);
             int loop = placed.get(name).loop();

@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster.membership;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.cluster.meta.TwinFile;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.storage.StorageException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +89,7 @@ public final class ProgressKeeper {
 
     /** Writes what has changed. Completes on the loop with the progress that is durable, or with null. */
     CompletableFuture<PeerRequest.Progress> save() {
+        assert OnLoop.check(loop);
         long now = writes.getAsLong();
         if (!saved.isDone() || (!changed && now == writesAtSave)) {
             return saved;

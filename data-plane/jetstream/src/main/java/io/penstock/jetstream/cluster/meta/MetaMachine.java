@@ -5,6 +5,7 @@ import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.Snapshots;
+import io.penstock.jetstream.loop.OnLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -120,6 +121,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
      * @param emptyLog removes this node's log, which is closed by then, and opens a new one
      */
     public void refetch(Supplier<RaftGroup> emptyLog) {
+        assert OnLoop.check(loop);
         refetched = new MetaApplier(MetaState.EMPTY);
         log.close();
         writer.execute(() -> {
@@ -138,6 +140,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     private void awaitRefetched() {
         var _ = log.readIndex().whenComplete((index, failure) -> {
+            assert OnLoop.check(loop);
             if (failure == null) {
                 applier = refetched;
                 refetched = null;
@@ -209,7 +212,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     }
 
     public void propose(List<MetaRecord> records, Outcome outcome) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         if (!leading()) {
             outcome.failed(new NotProposedException("this node does not lead the metadata"));
             return;
@@ -226,6 +229,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     @Override
     public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
+        assert OnLoop.check(loop);
         if (index <= appliedIndex) {
             return;
         }
@@ -257,6 +261,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     @Override
     public void failed(Object attachment, Throwable cause) {
+        assert OnLoop.check(loop);
         if (attachment instanceof Outcome outcome) {
             outcome.failed(cause);
         }
@@ -264,6 +269,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     @Override
     public void roleChanged(ReplicatedLog.Role newRole, String newLeader, long term) {
+        assert OnLoop.check(loop);
         if (newRole == ReplicatedLog.Role.LEADER && !leading()) {
             ledSince = loop.steady();
         }
@@ -294,6 +300,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     /** Lets go of what can go of the log, soon. */
     public void hurry() {
+        assert OnLoop.check(loop);
         // Before the first entry there is nothing that another node could be given.
         if (!closed && !saving && started() && !refetching() && appliedIndex > 0) {
             save(() -> {});
@@ -304,6 +311,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     void save(Runnable done) {
         saving = true;
         log.beginCheckpoint(index -> {
+            assert OnLoop.check(loop);
             if (index < 0) {
                 saving = false;
                 done.run();
@@ -381,6 +389,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
         @Override
         public void install(long index) {
+            assert OnLoop.check(loop);
             // It may contain more than what it was asked for: entries up to there are skipped.
             store.snapshot(snapshot);
             appliedIndex = Math.max(index, snapshot.index());

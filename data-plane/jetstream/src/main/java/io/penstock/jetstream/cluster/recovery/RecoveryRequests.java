@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -93,6 +94,7 @@ public final class RecoveryRequests {
     }
 
     private void handle(byte[] json, Consumer<ObjectNode> reply) {
+        assert OnLoop.check(loop);
         Body body;
         try {
             body = JetStreamJson.read(json.length == 0 ? EMPTY : json, Body.class, true);

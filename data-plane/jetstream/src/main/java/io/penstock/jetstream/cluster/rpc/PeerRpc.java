@@ -5,6 +5,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.VersionRange;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -108,6 +109,7 @@ public final class PeerRpc {
     }
 
     private void answer(PeerLinks.Request incoming, PeerRequest<?> request) {
+        assert OnLoop.check(loop);
         Verb verb = Verb.of(request.getClass());
         Handler<PeerRequest<?>, Object> handler = handlers.get(verb);
         String refusal = handler == null ? "nobody answers " + verb.wireName() : refusal(incoming.peer(), request);
@@ -154,7 +156,7 @@ public final class PeerRpc {
      * @param done gets the reply, or null and the reason why there is none
      */
     public <R> void ask(String peer, PeerRequest<R> request, Duration timeout, BiConsumer<R, Throwable> done) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         String refusal = refusal(peer, request);
         if (refusal != null) {
             done.accept(null, new UnsupportedOperationException(refusal));
@@ -208,7 +210,7 @@ public final class PeerRpc {
 
     /** Sends a notice, which may get lost. Nothing happens when {@code peer} is empty. */
     public void tell(String peer, PeerRequest.Notice notice) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         if (peer.equals(self)) {
             askSelf(notice, reply -> {});
         } else if (!peer.isEmpty()) {

@@ -6,6 +6,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
@@ -52,7 +53,8 @@ public final class LetterCalls {
         end();
         if (subscription == null && account.client() != null) {
             inbox = INBOX + Advisories.id(account.loopContext().random()) + Long.toString(loop.now(), 36) + ".";
-            subscription = account.client().subscribe(inbox + "*", Messages.onLoop(loop, (subject, _, payload) -> answered(subject, payload)));
+            subscription = account.client()
+                    .subscribe(inbox + "*", Messages.onLoop(loop, (subject, _, payload) -> answered(subject, payload)));
         }
         ByteWriter body = new ByteWriter(256);
         request.write(body);
@@ -74,6 +76,7 @@ public final class LetterCalls {
     }
 
     private void answered(String subject, byte[] payload) {
+        assert OnLoop.check(loop);
         if (call != null && call.reply.equals(subject) && payload.length > 0) {
             end().accept(LetterReply.decode(payload));
         }

@@ -9,6 +9,7 @@ import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -106,6 +107,7 @@ final class PushDelivery {
     }
 
     private void interest(String watched, boolean present) {
+        assert OnLoop.check(context.loop());
         if (watch == null || !watched.equals(subject) || present == active) {
             return;
         }
@@ -217,6 +219,7 @@ final class PushDelivery {
     }
 
     private void heartbeat() {
+        assert OnLoop.check(context.loop());
         heartbeatTimer = null;
         long pause = progress.live().config().idleHeartbeat();
         long now = context.loop().steady();

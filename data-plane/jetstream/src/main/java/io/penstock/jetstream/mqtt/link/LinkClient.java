@@ -5,6 +5,7 @@ import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -138,7 +139,7 @@ public final class LinkClient {
 
     /** @param wanted asked each time the request is to be sent; if false, the request is dropped without an answer */
     public void ask(byte[] request, long timeoutNanos, BooleanSupplier wanted, Consumer<ByteReader> done) {
-        assert loop.inLoop();
+        assert OnLoop.check(loop);
         lastUsed = loop.steady();
         Call call = new Call(request, lastUsed + timeoutNanos, wanted, done);
         hold(call.bytes());
@@ -212,6 +213,7 @@ public final class LinkClient {
     }
 
     private void receive(Frame frame) {
+        assert OnLoop.check(loop);
         if (frame.kind() == Frame.Kind.OFFER) {
             if (tick != null && frames == null && frame.link() == links + 1) {
                 open(frame.leader());
@@ -271,6 +273,7 @@ public final class LinkClient {
     }
 
     private void tick() {
+        assert OnLoop.check(loop);
         if (!isInUse() && (frames == null || loop.steady() - lastUsed > MAX_IDLE_NANOS)) {
             close();
             return;

@@ -3,6 +3,7 @@ package io.penstock.jetstream.mqtt.link;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
@@ -84,6 +85,7 @@ public final class LinkServer {
     }
 
     private void receive(String inbox, Frame frame) {
+        assert OnLoop.check(loop);
         if (subscription == null) {
             return;
         }

@@ -13,6 +13,7 @@ import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.OpenDeliveries;
@@ -79,6 +80,7 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     }
 
     void connect(Attach request) {
+        assert OnLoop.check(links.loop());
         if (!links.hasJetStream()) {
             end(Failure.UNAVAILABLE, "MQTT needs JetStream, which is not enabled for this account");
             return;

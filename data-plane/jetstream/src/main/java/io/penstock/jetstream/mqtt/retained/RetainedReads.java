@@ -1,6 +1,7 @@
 package io.penstock.jetstream.mqtt.retained;
 
 import io.penstock.broker.mqtt.port.RetainedPage;
+import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageException;
@@ -50,6 +51,7 @@ final class RetainedReads {
     }
 
     private void step() {
+        assert OnLoop.check(stream.group().loop());
         if (!peer.isOpen()) {
             return;
         }
