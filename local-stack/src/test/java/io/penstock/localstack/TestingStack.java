@@ -21,12 +21,15 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A stack on random ports whose services a test starts one by one. */
 final class TestingStack implements AutoCloseable {
@@ -37,6 +40,7 @@ final class TestingStack implements AutoCloseable {
     static final String LAST_RELEASE = RELEASES.getLast();
     static final ObjectMapper JSON = new ObjectMapper();
     static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String NODE_OPTIONS = "PENSTOCK_JAVA_OPTS";
 
     final Stack stack;
     private final Starter starter;
@@ -75,7 +79,21 @@ final class TestingStack implements AutoCloseable {
     }
 
     void start(Service... together) {
-        starter.startTogether(List.of(together));
+        starter.startTogether(Stream.of(together)
+                .map(service -> isNode(service.name())
+                        ? new Variant(service.name(), service, TestingStack::withAssertions, service::ready)
+                        : service)
+                .toList());
+    }
+
+    private static boolean isNode(String service) {
+        return service.startsWith("node-");
+    }
+
+    private static ProcessSpec withAssertions(ProcessSpec node) {
+        Map<String, String> variables = new HashMap<>(node.environment());
+        variables.put(NODE_OPTIONS, "-ea:io.penstock... " + System.getenv().getOrDefault(NODE_OPTIONS, ""));
+        return new ProcessSpec(node.command(), node.folder(), variables);
     }
 
     void stop(String service) {
@@ -153,6 +171,10 @@ final class TestingStack implements AutoCloseable {
         StackState state = StackState.load(stack.home().state());
         if (state != null) {
             List.copyOf(state.services().values()).reversed().forEach(TestingStack::stop);
+            state.services().keySet().stream()
+                    .filter(TestingStack::isNode)
+                    .forEach(
+                            node -> assertThat(stack.home().log(node)).content().doesNotContain("AssertionError"));
         }
     }
 }

@@ -14,12 +14,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The end of a pipeline: has what was read parsed, and flushes all receivers when the connection's turn ends. Parsing can
  * stop behind any operation; the rest is kept, and the socket is not read until it is parsed. On the connection's loop.
  */
 public abstract class InputHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(InputHandler.class);
 
     /** Bytes that are copied for the parser at once; they stay in the processor's first cache. */
     protected static final int WINDOW = 16 * 1024;
@@ -318,6 +321,9 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         if (cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError) {
             connection.outOfMemory();
             return;
+        }
+        if (cause instanceof AssertionError) {
+            LOG.error("an assertion failed while handling input", cause);
         }
         report(cause);
         connection.lost(
