@@ -140,6 +140,11 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
+        public boolean checkInvariants() {
+            return store.checkInvariants();
+        }
+
+        @Override
         public StreamState state() {
             return store.state();
         }

@@ -343,6 +343,9 @@ public interface StreamStore extends AutoCloseable {
      */
     default void compress(boolean wanted) {}
 
+    /** Asserts that the totals agree, and returns true. Takes constant time and reads no file. */
+    boolean checkInvariants();
+
     /** Whether anything changed since the last checkpoint was begun. */
     boolean dirty();
 

@@ -198,6 +198,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     @Override
     public void applied(long index) {
         assert OnLoop.check(loop());
+        assert streams.checkInvariants();
         runReleased();
         reads.applied(index);
         if (leading) {

@@ -75,6 +75,8 @@ public final class StoredBytes {
             if (entry.changed) {
                 entry.changed = false;
                 StreamMachine stream = entry.stream;
+                // Every changed stream comes here once a turn, even one whose records bypass the log.
+                assert StreamInvariants.check(stream);
                 // A restore asks for all its room again and again, so its own bytes must not count yet. The files of a
                 // moving stream count only where it serves, so that its second copy takes no room from other streams.
                 boolean counts = stream.isVolatile() ? !stream.isHidden() : stream.phase() == Phase.SERVING;

@@ -485,6 +485,15 @@ public final class StreamSet {
         return streams.values();
     }
 
+    /** Asserts that the indexes agree with the streams, and returns true. */
+    public boolean checkInvariants() {
+        assert ids.size() == streams.size() : ids.size() + " ids for " + streams.size() + " streams";
+        assert byGeneration.size() <= streams.size() : "a removed stream is still listed by its generation";
+        assert streams.isEmpty() ? replicatedConsumers == 0 : replicatedConsumers >= 0
+                : "replicated consumers are miscounted";
+        return true;
+    }
+
     /** A number that two equal states share; streams in memory are left out. */
     public long stateHash() {
         long hash = 0;

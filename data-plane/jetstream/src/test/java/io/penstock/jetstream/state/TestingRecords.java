@@ -51,7 +51,10 @@ final class TestingRecords {
 
     static ApplyResult apply(StreamMachine stream, long now, Entry record) {
         try {
-            return new RecordApplier(true, (_, _) -> {}).apply(record.type, stream, now, new ByteReader(record.body));
+            ApplyResult result =
+                    new RecordApplier(true, (_, _) -> {}).apply(record.type, stream, now, new ByteReader(record.body));
+            StreamInvariants.check(stream);
+            return result;
         } catch (JsException e) {
             return new ApplyResult.Refused(e.error());
         }

@@ -387,6 +387,14 @@ public abstract class BlockStore implements StreamStore {
     }
 
     @Override
+    public boolean checkInvariants() {
+        assert messages >= 0 && messages <= last - first + 1 : messages + " messages from " + first + " to " + last;
+        assert messages > 0 || (bytes == 0 && first == last + 1) : "an empty store has bytes or a first message";
+        assert archivedBytes() >= 0 && archivedBytes() <= bytes : archivedBytes() + " archived bytes of " + bytes;
+        return true;
+    }
+
+    @Override
     public boolean dirty() {
         return changed;
     }

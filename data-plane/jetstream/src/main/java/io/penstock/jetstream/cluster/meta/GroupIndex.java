@@ -69,6 +69,11 @@ public final class GroupIndex {
         return count == 0 ? counts.minus(key) : counts.plus(key, count);
     }
 
+    /** The stream of this generation, or null. */
+    StreamAssignment get(long generation) {
+        return byGeneration.get(generation);
+    }
+
     /** The streams, oldest first. */
     public Collection<StreamAssignment> all() {
         return byGeneration.values();

@@ -163,6 +163,7 @@ final class MetaApplier {
 
     private void put(GroupEntry before, GroupEntry after, MetaListener listener) {
         update(present -> present.with(after));
+        assert after.target().containsAll(after.rejoining()) : "a node rejoins " + after.name() + " without a replica";
         listener.group(before, after);
     }
 
@@ -229,8 +230,10 @@ final class MetaApplier {
             return false;
         }
         replaceSubjects(before, null);
+        MetaState previous = state;
         update(present -> present.without(r.account(), r.stream())
                 .with(present.deleted().plus(r.account(), r.stream(), r.generation())));
+        assert MetaInvariants.check(previous, state, r.account(), r.stream());
         if (state.accountStreams(r.account()).size() == 0) {
             subjects.remove(r.account());
         }
@@ -259,7 +262,9 @@ final class MetaApplier {
 
     private void put(StreamAssignment before, StreamEntry after) {
         replaceSubjects(before, after.assignment());
+        MetaState previous = state;
         update(present -> present.with(after));
+        assert MetaInvariants.check(previous, state, after.assignment().account(), after.assignment().stream());
     }
 
     /** One of the two may be null. */

@@ -178,6 +178,14 @@ public final class ArchiveMap implements OptionalState {
         }
     }
 
+    /** Asserts that the totals agree with the objects, and returns true. */
+    public boolean checkInvariants() {
+        assert objects.isEmpty() || objects.lastKey() <= lastSequence : "an object ends after the archive";
+        assert !objects.isEmpty() || (writtenBytes == 0 && objectsHash == 0) : "a removed object is still counted";
+        assert withErased.size() <= objects.size() : "a removed object still waits for a rewrite";
+        return true;
+    }
+
     /** Sets what runs after each record of the stream, or null. It must not change the stream. */
     public void watch(Runnable afterRecord) {
         watcher = afterRecord;

@@ -195,6 +195,7 @@ public final class ConsumerTable {
 
     /** Adds a consumer with the {@link #nextId}, or replaces the one of its name and id. */
     public void put(ConsumerState consumer) {
+        assert checkProgress(consumer);
         remove(consumer.name());
         nextId = Math.max(nextId, consumer.id() + 1);
         add(consumer);
@@ -261,7 +262,36 @@ public final class ConsumerTable {
             memoryBytes += writable.memoryBytes() - before;
             changed(writable);
         }
+        assert checkProgress(writable);
         return writable;
+    }
+
+    // --- invariants -----------------------------------------------------------------------------------------------
+
+    /** Asserts that the indexes and totals agree, and returns true. */
+    public boolean checkInvariants() {
+        assert byId.size() == size() && size() < nextId : "consumer ids are not unique";
+        assert count(_ -> true) == size() : "consumers are miscounted by kind";
+        assert flowControlled >= 0 && flowControlled <= size() : "consumers with flow control are miscounted";
+        assert size() == 0 ? memoryBytes == 0 : memoryBytes > 0 : size() + " consumers take " + memoryBytes + " bytes";
+        return true;
+    }
+
+    private static boolean checkProgress(ConsumerState consumer) {
+        String name = consumer.name();
+        PendingSet pending = consumer.pending();
+        PendingSet.Entry ahead = pending.from(consumer.deliveredStream() + 1);
+        assert ahead == null || consumer.redriven(ahead.streamSequence()) != null
+                : name + " has a pending message beyond its position";
+        assert consumer.ackFloorStream() <= consumer.deliveredStream() : name + " has an ack floor beyond its position";
+        assert consumer.ackFloorConsumer() <= consumer.deliveredConsumer() : name + " has more acks than deliveries";
+        assert pending.waiting() >= 0 && pending.waiting() <= pending.size() : name + " miscounts waiting messages";
+        assert consumer.redelivered() >= 0 && consumer.redelivered() <= consumer.ackPending()
+                : name + " miscounts redeliveries";
+        assert consumer.deadLetters() == null
+                        || consumer.deadLetters().redriven().size() <= pending.size()
+                : name + " has a redriven message that is not pending";
+        return true;
     }
 
     // --- digest and checkpoints -----------------------------------------------------------------------------------

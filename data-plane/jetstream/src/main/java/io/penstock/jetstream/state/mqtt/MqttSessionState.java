@@ -244,6 +244,15 @@ public final class MqttSessionState {
         return -1;
     }
 
+    /** Asserts what is true of a session after every change, and returns true. */
+    boolean checkInvariants() {
+        assert inFlight.isEmpty() || inFlight.get(inFlight.last(), 0) <= cursor
+                : name + " has an unsent message in flight";
+        assert id <= epoch() : name + " has an epoch from before its creation";
+        assert !group || owner() == null : "the shared group " + name + " has a connection";
+        return true;
+    }
+
     /** Estimated heap, with its index entries and room to encode it for a checkpoint. */
     long memoryBytes() {
         return FIXED_BYTES + (long) patterns * PATTERN_BYTES + rows() * ROW_BYTES + 2 * encodedBytes();

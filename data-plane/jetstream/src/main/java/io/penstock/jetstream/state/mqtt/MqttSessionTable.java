@@ -146,6 +146,16 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
         return at == LongTable.NONE ? 0 : drops.get(at, column);
     }
 
+    /** Asserts that the indexes and totals agree between two records, and returns true. */
+    public boolean checkInvariants() {
+        assert byId.size() == sessions.size() + groups.size() : "session ids or names are not unique";
+        assert groups.size() == members.size() : groups.size() + " shared groups, but members of " + members.size();
+        assert connectedCount() + deadlines.size() <= sessions.size() : "a former owner or deadline is still listed";
+        assert !byId.isEmpty() || !wills.isEmpty() || (memoryBytes == 0 && encodedBytes == 0 && digest == 0)
+                : "a removed session or will is still counted";
+        return true;
+    }
+
     // --- retention ------------------------------------------------------------------------------------------------
 
     @Override
@@ -254,6 +264,7 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
             }
             session.attachment = next;
             indexAttachment(session, true);
+            assert session.checkInvariants();
         });
     }
 
@@ -282,6 +293,7 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
                 }
             }
             interest.cursorMoved(session, cursor);
+            assert session.checkInvariants();
         });
         steps.forEach(step -> sweep.removeUnlessNeeded(step.sequence()));
     }

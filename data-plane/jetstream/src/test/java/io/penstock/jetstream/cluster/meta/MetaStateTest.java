@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.quota.QuotaKey;
@@ -151,5 +152,15 @@ class MetaStateTest {
         IntStream.range(0, 50).forEach(i -> apply(randomRecord(random)));
         assertThat(applier.state().encode()).isNotEqualTo(before);
         assertThat(version.encode()).isEqualTo(before);
+    }
+
+    @Test
+    void twoNewStreamsInOneEntryBreakAnInvariant() {
+        apply(new MetaRecord.StreamSet("A", "S", 0, config("S", 1, -1, "file", "t"), "G", null));
+        MetaRecord second = new MetaRecord.StreamSet("A", "T", 0, config("T", 1, -1, "file", "t"), "G", null);
+
+        assertThatThrownBy(() -> applier.apply(index, index, second, false, NOBODY))
+                .isInstanceOf(AssertionError.class)
+                .hasMessage("T has the generation of another stream");
     }
 }
