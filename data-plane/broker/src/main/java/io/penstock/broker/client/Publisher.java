@@ -115,6 +115,11 @@ public final class Publisher {
 
     /** Applies the account's mappings to the message, checks it, and reports a refusal. */
     public Verdict admit(Envelope message) {
+        boolean unrestricted = !guarded && account.mappings().isEmpty() && account.restriction() == Restriction.NONE;
+        return unrestricted && message.isPlain() ? Verdict.ROUTE : check(message);
+    }
+
+    private Verdict check(Envelope message) {
         // Logins depend on these answers, so no mapping, permission or restriction applies.
         if (answersCallouts
                 && SystemSubjects.use(account, message.subjectSlice()) == SystemSubjects.Use.CALLOUT_ANSWER) {

@@ -43,6 +43,9 @@ final class DeliveryPlan {
 
     Object streamVersion;
 
+    /** Whether all receivers are the account's own clients on this node, outside queue groups. */
+    final boolean onlyOwnClients;
+
     /** The encoded {@link MoveMark}; null unless a stream that takes the subject is moving. */
     final byte[] moveMark;
 
@@ -52,6 +55,11 @@ final class DeliveryPlan {
         this.plain = plain;
         this.groups = groups;
         this.nodes = nodes;
+        boolean own = groups.length == 0 && nodes.length == 0 && links.length == 0;
+        for (Hop hop : plain) {
+            own &= !hop.sub().isShadow() && hop.sub().target() instanceof SubscriptionTarget.Client;
+        }
+        this.onlyOwnClients = own;
     }
 
     /** The subscriptions and servers that it names. */

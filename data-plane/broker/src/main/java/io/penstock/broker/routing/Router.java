@@ -1,6 +1,7 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.transport.Lane;
@@ -72,6 +73,30 @@ public final class Router {
 
     /** Routes a message and returns the number of receivers. */
     public int route(Envelope message) {
+        if (message.authority() != Authority.COMMAND || !message.isPlain()) {
+            return checkAndRoute(message);
+        }
+        lane.spend(1);
+        DeliveryPlan plan = message.account().graph().plan(lane, message);
+        if (leaders.takes(message, plan)) {
+            return 1;
+        }
+        return plan.onlyOwnClients && message.queues().isEmpty()
+                ? deliverToClients(message, plan)
+                : deliverAll(message, plan);
+    }
+
+    private int deliverToClients(Envelope message, DeliveryPlan plan) {
+        message.setHidden(false);
+        int receivers = 0;
+        for (DeliveryPlan.Hop hop : plan.plain) {
+            receivers += deliverToClient(
+                    message, hop, (SubscriptionTarget.Client) hop.sub().target());
+        }
+        return receivers;
+    }
+
+    private int checkAndRoute(Envelope message) {
         if (message.isBroken()) {
             LOG.warn(
                     "a message of account {} is dropped: its subject or reply has blanks",
