@@ -15,7 +15,6 @@
     <module>storage</module>
     <module>consensus</module>
     <module>broker</module>
-    <module>schema</module>
     <module>jetstream</module>
     <module>server</module>
     <module>testkit</module>

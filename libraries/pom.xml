@@ -16,6 +16,7 @@
     <module>egress</module>
     <module>aws-role</module>
     <module>claims</module>
+    <module>schema</module>
     <module>statement</module>
     <module>connector-api</module>
     <module>quarkus-parent</module>

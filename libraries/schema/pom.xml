@@ -5,11 +5,30 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.penstock</groupId>
-    <artifactId>penstock-data-plane</artifactId>
+    <artifactId>penstock-libraries</artifactId>
     <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-schema</artifactId>
   <name>Penstock schemas: Avro, Protobuf and JSON Schema</name>
+  <!-- The tests run on the versions that the node ships. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-bom</artifactId>
+        <version>${slf4j.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>
@@ -45,6 +64,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
     </dependency>
     <dependency>
       <groupId>com.google.api.grpc</groupId>
