@@ -145,6 +145,11 @@ class RealResourcesTest extends ApiTest {
                             .status())
                     .isEqualTo(204);
             assertThat(store.getInfo("dir/a.txt")).isNull();
+            assertThat(tenant.api()
+                            .get("/v1/orgs/" + tenant.org() + "/audit-events")
+                            .body()
+                            .findValuesAsText("action"))
+                    .containsOnlyOnce("object.deleted");
             assertThat(tenant.api().get(tenant.accountPath()).text("usage.connections"))
                     .isEqualTo("1");
         }

@@ -52,37 +52,23 @@ public class Audit {
     }
 
     private void record(Scope scope, String action, String resource, String result, Map<String, ?> details) {
-        AuditEntity event = new AuditEntity();
-        event.id = ids.next("evt");
-        event.orgId = scope.orgId();
-        event.time = clock.instant();
+        AuditEntity event = event(scope, action, resource, result, details);
         Principal who = scope.principal();
         event.actorKind = who == null ? "system" : who.kind().code();
         event.actorId = who == null ? "system" : who.userId();
         event.actorName = who == null ? "Penstock" : who.label();
         event.tokenId = who == null || who.token() == null ? null : who.token().tokenId();
-        event.action = action;
-        event.resource = resource;
-        event.result = result;
-        event.details = write(details);
         addRequest(event);
         append(event);
     }
 
     /** A change by staff. The tenant learns neither who made it nor from where; the staff audit log has the request id too. */
     public void byStaff(Scope scope, String action, String resource, Map<String, ?> details) {
-        AuditEntity event = new AuditEntity();
-        event.id = ids.next("evt");
-        event.orgId = scope.orgId();
-        event.time = clock.instant();
+        AuditEntity event = event(scope, action, resource, "success", details);
         event.actorKind = "system";
         event.actorId = "staff";
         event.actorName = "Penstock staff";
         event.requestId = request.requestId();
-        event.action = action;
-        event.resource = resource;
-        event.result = "success";
-        event.details = write(details);
         append(event);
     }
 
@@ -99,21 +85,27 @@ public class Audit {
         if (events.count("orgId = ?1 and actorKind = 'client' and requestId = ?2", scope.orgId(), what.eventId()) > 0) {
             return;
         }
-        AuditEntity event = new AuditEntity();
-        event.id = ids.next("evt");
-        event.orgId = scope.orgId();
-        event.time = clock.instant();
+        AuditEntity event =
+                event(scope, what.action(), what.resource(), what.succeeded() ? "success" : "failure", what.details());
         event.actorKind = "client";
         event.actorId = who.publicKey();
         event.actorName = who.name();
         event.ip = who.ip();
         event.userAgent = who.program();
         event.requestId = what.eventId();
-        event.action = what.action();
-        event.resource = what.resource();
-        event.result = what.succeeded() ? "success" : "failure";
-        event.details = write(what.details());
         append(event);
+    }
+
+    private AuditEntity event(Scope scope, String action, String resource, String result, Map<String, ?> details) {
+        AuditEntity event = new AuditEntity();
+        event.id = ids.next("evt");
+        event.orgId = scope.orgId();
+        event.time = clock.instant();
+        event.action = action;
+        event.resource = resource;
+        event.result = result;
+        event.details = write(details);
+        return event;
     }
 
     /** One writer of an organisation's chain at a time; the lock ends with the transaction. */

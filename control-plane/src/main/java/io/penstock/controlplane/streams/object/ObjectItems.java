@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -26,14 +25,12 @@ import java.util.stream.Stream;
 public class ObjectItems {
     private final JetStream jetStream;
     private final StreamSubjects subjects;
-    private final BrokerAudit audit;
     private final ObjectMapper json;
     private final Clock clock;
 
-    ObjectItems(JetStream jetStream, StreamSubjects subjects, BrokerAudit audit, ObjectMapper json, Clock clock) {
+    ObjectItems(JetStream jetStream, StreamSubjects subjects, ObjectMapper json, Clock clock) {
         this.jetStream = jetStream;
         this.subjects = subjects;
-        this.audit = audit;
         this.json = json;
         this.clock = clock;
     }
@@ -79,23 +76,19 @@ public class ObjectItems {
     }
 
     /** Marks the object as deleted and removes its chunks, as clients do. */
-    void delete(String account, StoredBucket bucket, String name) {
-        Stored stored = get(account, bucket, name);
+    void delete(String account, StoredBucket bucket, Stored stored) {
         ObjectNode meta = stored.meta().deepCopy();
         meta.put("deleted", true);
         meta.put("size", 0);
         meta.put("chunks", 0);
         meta.put("digest", "");
         meta.put("mtime", clock.instant().toString());
-        audit.around(account, "object.deleted", path(account, bucket.name(), name), Map.of("name", name), () -> {
-            JsonNode ack = jetStream.publish(
-                    account,
-                    stored.subject(),
-                    Map.of("Nats-Rollup", "sub"),
-                    meta.toString().getBytes(StandardCharsets.UTF_8));
-            stored.chunks(account, bucket).purge(jetStream);
-            return ack;
-        });
+        jetStream.publish(
+                account,
+                stored.subject(),
+                Map.of("Nats-Rollup", "sub"),
+                meta.toString().getBytes(StandardCharsets.UTF_8));
+        stored.chunks(account, bucket).purge(jetStream);
     }
 
     /** Empty for a deleted object too. */

@@ -202,12 +202,15 @@ public class ObjectResource {
         }
         StoredBucket stored = StoredBucket.of(found.info());
         String object = name == null ? item : name;
-        return commands.action(() -> items.delete(account, stored, object))
+        ObjectItems.Stored current = items.get(account, stored, object);
+        return commands.action(() -> items.delete(account, stored, current))
+                .audited(
+                        account,
+                        "object.deleted",
+                        ObjectItems.path(account, stored.name(), object),
+                        Map.of("name", object))
                 .plan(() -> {
-                    long size = items.get(account, stored, object)
-                            .meta()
-                            .path("size")
-                            .asLong();
+                    long size = current.meta().path("size").asLong();
                     PublishChecks.requireAcceptedBy(found.info(), 0);
                     return DryRun.action(Map.of("bytes", size));
                 })
