@@ -137,6 +137,15 @@ class ReconcileTest extends ApiTest {
     }
 
     @Test
+    void jwtCanBeReadBeforeTheAccountsFirstSync() {
+        Tenant tenant = Tenant.signedUp(base, "newjwt");
+        String account = createUnsynced(tenant, "/v1/projects/" + tenant.project() + "/accounts");
+
+        assertThat(tenant.api().get("/v1/accounts/" + account + "/jwt").text("jwt"))
+                .isEqualTo("jwt-of-" + account);
+    }
+
+    @Test
     void deviceTopicsChangeBeforeTheAccountsFirstSync() {
         Tenant tenant = Tenant.signedUp(base, "newtopics");
         ApiClient api = tenant.api();

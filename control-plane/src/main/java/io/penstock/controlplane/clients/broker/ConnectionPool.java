@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -37,6 +38,7 @@ final class ConnectionPool {
     private record Kept(ManagementCredential credential, Instant until, boolean proven) {}
 
     private final Function<String, ManagementCredential> issuer;
+    private final Consumer<String> awaitAccount;
     private final BiFunction<String, ManagementCredential, Connection> connector;
     private final Executor closer;
     private final InstantSource clock;
@@ -46,13 +48,18 @@ final class ConnectionPool {
     private final SequencedMap<String, Kept> credentials = new LinkedHashMap<>();
     private final Map<String, CompletableFuture<Void>> connecting = new HashMap<>();
 
-    /** @param closer closes connections, which may block */
+    /**
+     * @param awaitAccount waits until the nodes have a new account, before a credential that has never worked is tried again
+     * @param closer closes connections, which may block
+     */
     ConnectionPool(
             Function<String, ManagementCredential> issuer,
+            Consumer<String> awaitAccount,
             BiFunction<String, ManagementCredential, Connection> connector,
             Executor closer,
             InstantSource clock) {
         this.issuer = issuer;
+        this.awaitAccount = awaitAccount;
         this.connector = connector;
         this.closer = closer;
         this.clock = clock;
@@ -102,6 +109,9 @@ final class ConnectionPool {
     private SharedConnection open(String accountId) {
         Kept kept = kept(accountId);
         if (kept != null && clock.instant().isBefore(kept.until())) {
+            if (!kept.proven()) {
+                awaitAccount.accept(accountId);
+            }
             try {
                 return add(accountId, kept.credential(), connector.apply(accountId, kept.credential()));
             } catch (ProblemException refused) {

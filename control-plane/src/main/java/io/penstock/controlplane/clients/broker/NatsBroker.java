@@ -108,6 +108,7 @@ public class NatsBroker implements Broker {
         this.firstSync = firstSync;
         this.pool = new ConnectionPool(
                 this::credential,
+                firstSync::await,
                 (account, credential) -> connect(account, credential, CONNECTION, new Options.Builder()),
                 threads,
                 clock);

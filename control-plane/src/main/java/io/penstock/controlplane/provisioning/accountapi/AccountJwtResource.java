@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.FirstSync;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -26,11 +27,13 @@ public class AccountJwtResource {
     private final Caller caller;
     private final AccountAccess access;
     private final AccountService accountService;
+    private final FirstSync firstSync;
 
-    AccountJwtResource(Caller caller, AccountAccess access, AccountService accountService) {
+    AccountJwtResource(Caller caller, AccountAccess access, AccountService accountService, FirstSync firstSync) {
         this.caller = caller;
         this.access = access;
         this.accountService = accountService;
+        this.firstSync = firstSync;
     }
 
     /** Neither field is a secret. */
@@ -45,6 +48,7 @@ public class AccountJwtResource {
     @Requires(Permission.SIGNING_KEYS_READ)
     @Endpoint(id = "getAccountJwt", summary = "Read the account's JWT")
     public AccountJwt get(@PathParam("account") String account) {
+        firstSync.await(account);
         String key = access.require(account, (_, row) -> row.publicKey);
         String jwt = key == null ? null : accountService.accountJwt(caller.reason("account.read"), account);
         if (jwt == null) {

@@ -118,7 +118,7 @@ class SyncWorkers implements FirstSync {
         if (org.isEmpty()) {
             return true;
         }
-        long deadline = System.nanoTime() + MAX_FIRST_WAIT.toNanos();
+        long start = System.nanoTime();
         boolean tried = false;
         while (true) {
             AccountEntity waiting = tenancy.runAs(
@@ -129,15 +129,18 @@ class SyncWorkers implements FirstSync {
             if (waiting == null) {
                 return true;
             }
-            boolean stuck = "failed".equals(waiting.syncState) || System.nanoTime() - deadline > 0;
+            long waited = System.nanoTime() - start;
+            boolean stuck = "failed".equals(waiting.syncState) || waited > MAX_FIRST_WAIT.toNanos();
             if ((stuck && tried) || Thread.currentThread().isInterrupted()) {
                 return waiting.publicKey != null;
             }
             // An outage may be over long before its task is due again.
             Optional<SyncQueue.Task> task =
                     tenancy.worker(() -> stuck ? queue.takeOver(accountId) : queue.take(accountId));
-            task.ifPresentOrElse(reconciler::work, () -> LockSupport.parkNanos(POLL.toNanos()));
-            tried |= task.isPresent();
+            // Each poll costs two transactions, so many waiting calls would slow down the syncs that they wait for.
+            long pause = Math.max(POLL.toNanos(), waited / 10);
+            task.ifPresentOrElse(reconciler::work, () -> LockSupport.parkNanos(pause));
+            tried |= stuck || task.isPresent();
         }
     }
 }
