@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,8 +20,6 @@ public record Tenant(ApiClient api, String email, String org, String project, St
         String sub = UUID.randomUUID().toString();
         String email = name + "-" + sub.substring(0, 8) + "@tenants.test";
         ApiClient api = new ApiClient(base).signIn(sub, email);
-        // Polling at once would cost as much as the set-up that it waits for.
-        LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
         JsonNode bootstrap = Await.until(Duration.ofSeconds(60), () -> {
             JsonNode now = api.get("/v1/me").body().at("/onboarding/bootstrap");
             return "ready".equals(now.path("state").asText()) ? now : null;
