@@ -1,6 +1,7 @@
 package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -77,6 +78,11 @@ class ReplicatedStreamsWireTest {
     private static void create(String stream) {
         nodes.succeed(0, "stream", "add", stream, "--subjects=" + stream + ".>", "--replicas=3", "--defaults");
         nodes.awaitWhole(0, stream, 3);
+    }
+
+    @Test
+    void aHealthyClusterAllowsNoRepeatedCommands() {
+        assertThatThrownBy(() -> nodes.duringFault(() -> {})).hasMessageContaining("must succeed at once");
     }
 
     @Test

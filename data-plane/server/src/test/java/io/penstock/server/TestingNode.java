@@ -35,6 +35,7 @@ final class TestingNode implements AutoCloseable {
 
     private final Path directory;
     private final ServerProcess process;
+    private boolean paused;
 
     private TestingNode(Path directory, ServerProcess process) {
         this.directory = directory;
@@ -81,6 +82,7 @@ final class TestingNode implements AutoCloseable {
     /** Starts the node again after it has ended. */
     void launch() {
         process.start();
+        paused = false;
     }
 
     /** See {@link ServerProcess#allowError}. */
@@ -153,6 +155,12 @@ final class TestingNode implements AutoCloseable {
 
     void signal(String name) throws IOException, InterruptedException {
         process.signal(name);
+        paused = name.equals("STOP") || (paused && !name.equals("CONT"));
+    }
+
+    /** Whether the process has ended or is paused. */
+    boolean isDown() {
+        return paused || !isAlive();
     }
 
     /** TERM at once, without a process that sends it. */

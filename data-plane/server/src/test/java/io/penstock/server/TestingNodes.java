@@ -256,11 +256,15 @@ final class TestingNodes implements AutoCloseable {
 
     /**
      * Runs steps that meet a fault which the test injects. {@link #succeed}, {@link #publish} and
-     * {@link #assertAcknowledged} repeat a failed command inside, so it must be safe to repeat.
+     * {@link #assertAcknowledged} repeat a failed command inside, so it must be safe to repeat. Fails unless a node is down,
+     * paused or unhealthy.
      */
     void duringFault(ThrowingRunnable steps) {
         faultInjected = true;
         try {
+            assertThat(hasFault())
+                    .as("a node is down or unhealthy; otherwise commands must succeed at once")
+                    .isTrue();
             steps.run();
         } catch (RuntimeException | Error e) {
             throw e;
@@ -269,6 +273,14 @@ final class TestingNodes implements AutoCloseable {
         } finally {
             faultInjected = false;
         }
+    }
+
+    private boolean hasFault() throws IOException, InterruptedException {
+        boolean found = Stream.of(nodes).anyMatch(node -> node != null && node.isDown());
+        for (TestingNode node : running()) {
+            found = found || node.get("healthz").statusCode() != 200;
+        }
+        return found;
     }
 
     /** Sends a command once, or during a fault until its result is good. */
