@@ -70,3 +70,59 @@ func TestAccChildrenComeBackWithTheirParents(t *testing.T) {
 	f.mustSay(replacing(apply+" -refresh=false", "account.a", "account.b", "account.login"), `KV buckets: "settings"`)
 	f.mustHaveNoChanges()
 }
+
+const literalChildren = `
+resource "penstock_project" "p" {
+  name = "literal-SUFFIX"
+}
+resource "penstock_account" "a" {
+  project = penstock_project.p.id
+  name    = "orders"
+}
+resource "penstock_stream" "s" {
+  account            = penstock_account.a.id
+  name               = "ORDERS"
+  force_destroy      = true
+  delete_permanently = true
+  depends_on         = []
+}
+resource "penstock_consumer" "c" {
+  account = penstock_account.a.id
+  stream  = penstock_stream.s.name
+  name    = "worker"
+}
+resource "penstock_service_account" "s" {
+  name = "old-SUFFIX"
+  lifecycle { create_before_destroy = true }
+}
+resource "penstock_role_assignment" "r" {
+  principal = penstock_service_account.s.id
+  role      = "viewer"
+}
+output "principal" {
+  value = penstock_service_account.s.id
+}
+`
+
+func TestAccAChildThatSpellsOutItsParentStopsTheReplacement(t *testing.T) {
+	t.Parallel()
+	_, suffix := stack(t)
+	const apply = "apply -auto-approve"
+	config := strings.ReplaceAll(literalChildren, "SUFFIX", suffix)
+	f := workIn(t, config)
+	f.destroyLater()
+	f.mustSay(replacing(apply))
+
+	// depends_on makes Terraform plan the consumer first.
+	f.write(strings.NewReplacer("penstock_stream.s.name", `"ORDERS"`, "[]", "[penstock_consumer.c]").Replace(config))
+	f.mustRefuse(replacing(apply, "stream.s"), "/ORDERS/worker would be lost")
+	f.write(config)
+	f.mustHaveNoChanges()
+
+	config = strings.Replace(config, `"old-`, `"new-`, 1)
+	f.write(strings.Replace(config, "penstock_service_account.s.id", f.mustRun("output", "principal"), 1))
+	f.mustRefuse(replacing(apply, "service_account.s"), "Refusing to replace", `Roles: "viewer"`)
+	f.write(config)
+	f.mustSay(replacing(apply))
+	f.mustHaveNoChanges()
+}

@@ -24,6 +24,10 @@ var ServiceAccount = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "ServiceAccountCreate", PatchSchema: "ServiceAccountPatch", ObjectSchema: "ServiceAccount",
 	Example: "such as acme/ci",
+	Dependents: []engine.Content{
+		{Title: "Tokens", Path: "/v1/service-accounts/{id}/tokens", Field: "name", Only: inForce},
+		{Title: "Roles", Path: "/v1/orgs/{organization}/role-assignments", Field: "role", Only: parentAt("principal", "id")},
+	},
 	Attrs: append([]kind.Attr{
 		id("`sa_…`"),
 		slug("Name, unique in the organisation"),

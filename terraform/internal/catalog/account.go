@@ -31,6 +31,16 @@ var Account = &engine.Kind{
 		{Title: "Connectors", Path: "/v1/accounts/{id}/connectors", Field: "name"},
 		{Title: "Exports", Path: "/v1/accounts/{id}/exports", Field: "name"},
 	},
+	Dependents: []engine.Content{
+		{Title: "Signing key groups", Path: "/v1/accounts/{id}/signing-key-groups", Field: "name", Only: notBuiltIn},
+		{Title: "Imports", Path: "/v1/accounts/{id}/imports", Field: "name"},
+		{Title: "Stream shares", Path: "/v1/accounts/{id}/stream-shares", Field: "id", Only: inForce},
+		{Title: "Edge sites", Path: "/v1/accounts/{id}/edge-sites", Field: "name"},
+		{Title: "MQTT devices", Path: "/v1/accounts/{id}/mqtt/devices", Field: "name"},
+		{Title: "Snapshot schedules", Path: "/v1/accounts/{id}/snapshot-schedules", Field: "stream"},
+		{Title: "Alert rules", Path: "/v1/accounts/{id}/alert-rules", Field: "name"},
+		{Title: "Schemas", Path: "/v1/accounts/{id}/schemas", Field: "name"},
+	},
 	Attrs: append(append([]kind.Attr{
 		id("`acct_…`"),
 		slug("Name, unique in the project"),

@@ -23,6 +23,10 @@ var Project = &engine.Kind{
 	Example: "such as acme/prod",
 	Plan:    planProject,
 	Amend:   amendProject,
+	Dependents: []engine.Content{
+		{Title: "Service accounts", Path: "/v1/orgs/{organization}/service-accounts", Field: "name", Only: parentAt("project_id")},
+		{Title: "Role assignments", Path: "/v1/orgs/{organization}/role-assignments", Field: "id", Only: parentAt("project_id")},
+	},
 	Attrs: append([]kind.Attr{
 		id("`proj_…`"),
 		slug("Name, unique in the organisation"),

@@ -26,6 +26,9 @@ var Export = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod/orders/order-events",
 	Shape:   flattenSync,
+	Dependents: []engine.Content{
+		{Title: "Shares", Path: "/v1/exports/{id}/shares", Field: "id", Only: inForce},
+	},
 	Attrs: append(append([]kind.Attr{
 		id("`exp_…`"),
 		slug("Name, unique in the account"),
@@ -66,6 +69,9 @@ var Share = &engine.Kind{
 	Shape:    shapeShare,
 	Validate: validateShare,
 	Plan:     onlyOneWhenNew("target_account", "target_public_key"),
+	Dependents: []engine.Content{
+		{Title: "Access of the imports", Path: "/v1/accounts/{target_account}/imports", Field: "name", Only: parentAt("share_id")},
+	},
 	Attrs: append(append([]kind.Attr{
 		id("`shr_…`"),
 		{Name: "export", Field: "export_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("exp"), Doc: "Id of the export"},

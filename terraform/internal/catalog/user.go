@@ -24,6 +24,9 @@ var User = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod/orders/billing-svc",
 	Create:  createUser,
+	Dependents: []engine.Content{
+		{Title: "Credentials", Path: "/v1/users/{id}/issuances", Field: "id", Only: inForce},
+	},
 	Attrs: append([]kind.Attr{
 		id("`usr_…`"),
 		{Name: "name", Type: kind.String, Mode: kind.Required, Doc: "Name, unique in the account; it is in JWTs issued from then on", Check: check.UserName},

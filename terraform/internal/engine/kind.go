@@ -66,6 +66,8 @@ type Kind struct {
 	KnownBy string
 	// Contents are deleted with the object.
 	Contents []Content
+	// Dependents end with the object too. Their lists may be shared, so a child does not find its parent by them.
+	Dependents []Content
 
 	// Validate the whole configuration; unknown values are Unknown.
 	Validate func(config kind.Values) []Fault

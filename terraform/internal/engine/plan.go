@@ -28,6 +28,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if req.Plan.Raw.IsNull() {
 		if r.mayDestroy(ctx, state, &resp.Diagnostics) {
+			r.env.Note("destroy of "+r.kind.key(state), true)
 			r.warnOfContents(ctx, state, &resp.Diagnostics)
 		}
 		return

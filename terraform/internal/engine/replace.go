@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,6 +28,8 @@ type Content struct {
 	Path string
 	// Field that names an object.
 	Field string
+	// Only selects from the list; nil takes all.
+	Only func(parent kind.Values, object api.Object) bool
 }
 
 // fate is what a plan does with an object.
@@ -45,7 +48,9 @@ const (
 	withParentKey = "with_parent"
 	// refusalKey holds, in a plan's private state, the reason why the delete must not run.
 	refusalKey = "refusal"
-	mostNamed  = 100
+	// asNewKey marks, in a plan's private state, an object that seemed to replace none.
+	asNewKey  = "as_new"
+	mostNamed = 100
 )
 
 // fateOf takes an object's key, or the path of one of its Contents.
@@ -158,7 +163,10 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 	name, _ := r.kind.unplannedNote(plan)
 	if tainted, ok := r.env.Noted(name).(kind.Values); ok {
 		r.planReplacement(ctx, tainted, plan, r.guard(ctx, tainted), data, diagnostics)
-	} else if r.env.fateOf(r.kind.key(plan)) == kept {
+		return
+	}
+	diagnostics.Append(note(ctx, data, asNewKey, "true")...)
+	if r.env.fateOf(r.kind.key(plan)) == kept {
 		r.noteFate(plan, created)
 	}
 }
@@ -225,6 +233,32 @@ func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values
 	return r.kind.GuardReplace(ctx, r.env, state, plan)
 }
 
+// refusalOfDelete returns the plan's refusal. Two replacements cannot bring one, so the API is asked what is left in the object.
+// Terraform has destroyed the children that refer to it by then.
+//
+// With create_before_destroy, neither the create nor the delete gets the plan's private state. Terraform plans that delete again
+// during the apply, which it does for no other. And a tainted object is not recognised under a new name or without a refresh.
+func (r *Resource) refusalOfDelete(ctx context.Context, state kind.Values, data private) string {
+	// The children of a stream or bucket stay in it until it goes.
+	if refusal := noted(ctx, data, refusalKey); refusal != "" || r.kind.ByName {
+		return refusal
+	}
+	var remedy string
+	switch {
+	case r.env.Noted("destroy of "+r.kind.key(state)) != nil && r.env.Noted("created a "+r.kind.Name) != nil:
+		remedy = "The new one exists. The next apply deletes the old one with all that it still holds."
+	case noted(ctx, data, asNewKey) != "":
+		remedy = "To delete the others, untaint it and use -replace."
+	default:
+		return ""
+	}
+	left := r.listContents(ctx, state)
+	if left == "" {
+		return ""
+	}
+	return fmt.Sprintf("These would be lost with %v and not created again:\n%s\nFor each that Terraform manages: %s\n%s", state["id"], left, referToParent, remedy)
+}
+
 // parentFate is the fate of the account, stream or bucket with which the API would delete the object.
 func (r *Resource) parentFate(state kind.Values) fate {
 	if account, ok := state["account"].(string); ok && r.env.fateOf(account) == replaced {
@@ -262,6 +296,7 @@ func (r *Resource) goesWithParent(state kind.Values, diagnostics *diag.Diagnosti
 }
 
 func (r *Resource) noteCreate(plan kind.Values) {
+	r.env.Note("created a "+r.kind.Name, true)
 	if path, err := Expand(r.kind.Collection, plan); err == nil {
 		r.env.Note("created in "+path, fmt.Sprintf("%s %q", r.kind.TypeName(), plan[r.kind.nameAttr()]))
 	}
@@ -279,8 +314,15 @@ func (r *Resource) warnOfEarlyChild(state kind.Values, diagnostics *diag.Diagnos
 
 // warnOfContents names what is deleted with an object, whether or not Terraform manages it.
 func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
+	if held := r.listContents(ctx, state); held != "" {
+		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
+			held+"\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again.")
+	}
+}
+
+func (r *Resource) listContents(ctx context.Context, state kind.Values) string {
 	var lines []string
-	for _, content := range r.kind.Contents {
+	for _, content := range slices.Concat(r.kind.Contents, r.kind.Dependents) {
 		names, err := content.names(ctx, r.env, state)
 		if err != nil && !api.IsGone(err) {
 			lines = append(lines, fmt.Sprintf("%s could not be listed: %v", content.Title, err))
@@ -288,21 +330,22 @@ func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagno
 			lines = append(lines, content.Title+": "+strings.Join(names, ", "))
 		}
 	}
-	if len(lines) > 0 {
-		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
-			strings.Join(lines, "\n")+"\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again.")
-	}
+	return strings.Join(lines, "\n")
 }
 
 func (c Content) names(ctx context.Context, env *Env, parent kind.Values) ([]string, error) {
 	path, err := Expand(c.Path, parent)
 	if err != nil {
-		return nil, err
+		// A share with another organisation has no account to list.
+		return nil, nil
 	}
 	var names []string
 	for object, err := range env.Client.Pages(ctx, path, nil) {
 		if err != nil {
 			return nil, err
+		}
+		if c.Only != nil && !c.Only(parent, object) {
+			continue
 		}
 		if len(names) == mostNamed {
 			return append(names, "and more"), nil

@@ -219,19 +219,24 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if !ok {
 		return
 	}
-	if refusal := noted(ctx, req.Private, refusalKey); refusal != "" {
+	ctx, cancel := r.within(ctx, state, "delete")
+	defer cancel()
+	// Terraform stores the private state of a failed delete, and the marks hold for one plan only.
+	defer func() {
+		if resp.Diagnostics.HasError() {
+			for _, key := range []string{refusalKey, withParentKey, asNewKey} {
+				resp.Diagnostics.Append(note(ctx, resp.Private, key, "")...)
+			}
+		}
+	}()
+	if refusal := r.refusalOfDelete(ctx, state, req.Private); refusal != "" {
 		resp.Diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), refusal)
-		// Terraform stores the private state of a failed delete, and these marks hold for one plan only.
-		resp.Diagnostics.Append(note(ctx, resp.Private, refusalKey, "")...)
-		resp.Diagnostics.Append(note(ctx, resp.Private, withParentKey, "")...)
 		return
 	}
 	// If the parent's replacement fails, the child must still have its position or value.
 	if noted(ctx, req.Private, withParentKey) != "" {
 		return
 	}
-	ctx, cancel := r.within(ctx, state, "delete")
-	defer cancel()
 	err := r.guard(ctx, state)
 	if err == nil {
 		err = r.kind.remove(ctx, r.env, state, version(ctx, req.Private))

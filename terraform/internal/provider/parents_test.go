@@ -78,6 +78,88 @@ resource "penstock_role_assignment" "r" {
 	}})
 }
 
+// renamedParent takes the parent's version, its lifecycle and the child's principal. terraform_data.id acts as a literal.
+const renamedParent = `
+resource "terraform_data" "trigger" {
+  input = %[1]d
+}
+resource "penstock_service_account" "s" {
+  name = "deploy-%[1]d"
+  lifecycle {
+    %[2]s
+  }
+}
+resource "terraform_data" "id" {
+  input = penstock_service_account.s.id
+  lifecycle { ignore_changes = [input] }
+}
+resource "penstock_role_assignment" "r" {
+  principal = %[3]s
+  role      = "viewer"
+}
+`
+
+func TestARenamedParentIsNotReplacedUnderAChildThatKeepsItsID(t *testing.T) {
+	const literal, reference = "terraform_data.id.output", "penstock_service_account.s.id"
+	const createFirst, trigger = "create_before_destroy = true\n", "replace_triggered_by = [terraform_data.trigger]"
+	parent := []string{"penstock_service_account.s"}
+	for name, c := range map[string]struct {
+		lifecycle string
+		taint     []string
+		destroy   bool
+	}{
+		"triggered, created first, then destroyed": {createFirst + trigger, nil, true},
+		"triggered, created first, then corrected": {createFirst + trigger, nil, false},
+		"tainted, created first, then corrected":   {createFirst, parent, false},
+		"tainted, then destroyed":                  {"", parent, true},
+		"tainted, then corrected":                  {"", parent, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := serve(t)
+			last := reference
+			if c.destroy {
+				last = literal
+			}
+			kept := func() {
+				if len(f.Calls("DELETE", "/service-accounts/")) > 0 {
+					t.Error("the old parent was deleted")
+				}
+			}
+			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+				{Config: f.with(renamedParent, 1, c.lifecycle, literal)},
+				{Config: f.with(renamedParent, 2, c.lifecycle, literal), Taint: c.taint, ExpectError: regexp.MustCompile(`(?s)would\s+be\s+lost.*Roles: "viewer"`)},
+				{PreConfig: kept, Config: f.with(renamedParent, 2, c.lifecycle, last), Destroy: c.destroy},
+			}})
+		})
+	}
+}
+
+func TestChildrenFollowParentsThatAreCreatedFirst(t *testing.T) {
+	const config = `
+resource "penstock_service_account" "s" {
+  count = 2
+  name  = ["deploy-%d", "other"][count.index]
+  lifecycle { create_before_destroy = true }
+}
+resource "penstock_role_assignment" "r" {
+  count     = 2
+  principal = penstock_service_account.s[count.index].id
+  role      = "viewer"
+}
+resource "penstock_api_token" "t" {
+  service_account = penstock_service_account.s[0].id
+  name            = "ci"
+  scopes          = ["*"]
+  lifecycle { create_before_destroy = true }
+}
+`
+	f := serve(t)
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with(config, 1)},
+		{Config: f.with(config, 2), Taint: []string{"penstock_service_account.s[0]"}},
+	}})
+}
+
 func TestATaintedStreamWithDataIsDestroyedButNotReplaced(t *testing.T) {
 	f := serve(t)
 	config := f.with(stream+`

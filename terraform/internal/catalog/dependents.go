@@ -1,0 +1,26 @@
+package catalog
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
+)
+
+// parentAt selects the objects that have the parent's id in a field.
+func parentAt(field ...string) func(kind.Values, api.Object) bool {
+	return func(parent kind.Values, object api.Object) bool { return at(object, field...) == parent["id"] }
+}
+
+// inForce leaves out the objects of which only a record is left.
+func inForce(_ kind.Values, object api.Object) bool {
+	return !slices.Contains([]string{"revoked", "expired", "declined", "failed"}, api.Text(object, "state"))
+}
+
+var builtInGroup = regexp.MustCompile(`^(default|(edge-sites|mqtt-devices)(-\d+)?)$`)
+
+// notBuiltIn leaves out the signing key groups that the API creates by itself.
+func notBuiltIn(_ kind.Values, object api.Object) bool {
+	return !builtInGroup.MatchString(api.Text(object, "name"))
+}
