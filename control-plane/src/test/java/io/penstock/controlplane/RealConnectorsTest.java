@@ -295,6 +295,7 @@ class RealConnectorsTest extends ApiTest {
         assertThat(api.get(streams + "/COPY/consumers").body().path("data"))
                 .extracting(one -> one.path("name").asText())
                 .containsExactly("own");
+        succeeded(api.delete(streams + "/COPY/consumers/own", "If-Match", "*"));
         assertThat(api.get(streams + "/COPY").text("state.messages")).isEqualTo("1");
 
         succeeded(api.delete(streams + "/I?permanent=true", "If-Match", "*"));

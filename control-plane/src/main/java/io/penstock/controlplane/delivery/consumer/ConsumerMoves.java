@@ -164,13 +164,14 @@ class ConsumerMoves {
         MatchCounter counter = new MatchCounter(scans::readAndCount, account, stream);
         long removed = counter.count(filters, 1, last);
         boolean exact = removed == 0 || (kept == 0 && sharing.stream().allMatch(other -> isDoneUpTo(other, last)));
-        if (stream.wasPromoted() || stream.metadata().has(StreamInfo.RESTORED_FROM)) {
+        if (stream.wasPromoted() || stream.wasRestored()) {
             // Such a stream may hold messages for consumers that it did not inherit.
             List<String> wanted = all.stream()
                     .flatMap(one -> one.subjects().stream())
                     .distinct()
                     .toList();
             removed += Math.max(0, stream.messages() - counter.count(wanted, 1, stream.lastSeq()));
+            exact &= removed == 0 || !stream.wasRestored();
         }
         return Removals.impact(stream, removed, exact && counter.isExact());
     }

@@ -86,12 +86,12 @@ public class Removals {
                 Math.max(0, messages - others.stream().max(Long::compare).orElse(0L));
         if (filters.isEmpty()) {
             long most = Math.min(unneeded, others.isEmpty() ? messages : consumer.unprocessed());
-            return impact(info, new Count(most, others.size() <= 1 || most == 0));
+            return impact(info, new Count(most, (others.size() <= 1 && !info.wasRestored()) || most == 0));
         }
         OptionalLong unmatched =
                 info.numSubjects() <= MOST_FETCHED ? unmatched(account, stream, filters) : OptionalLong.empty();
         long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, consumer.unprocessed()));
-        return impact(info, new Count(most, (unmatched.isPresent() && others.isEmpty()) || most == 0));
+        return impact(info, new Count(most, (unmatched.isPresent() && others.isEmpty() && !info.wasRestored()) || most == 0));
     }
 
     private OptionalLong unmatched(String account, String stream, List<String> filters) {

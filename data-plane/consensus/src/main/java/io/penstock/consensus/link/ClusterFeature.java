@@ -81,7 +81,9 @@ public enum ClusterFeature {
     /** A standby records the cut whose staged messages a promotion keeps. This replaces the record of version 14. */
     KEPT_CUTS(15),
     /** The publishes that a move's source forwards carry the mark of the publisher's node. */
-    MOVE_MARKS(16);
+    MOVE_MARKS(16),
+    /** A restored interest stream lists the messages that none of its consumers needed. */
+    UNCLAIMED_MESSAGES(16);
 
     private final int version;
 

@@ -220,6 +220,9 @@ final class RestoreRun {
     private byte[] verify(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
+        if (supported.contains(ClusterFeature.UNCLAIMED_MESSAGES)) {
+            rest.keepUnclaimed();
+        }
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
         if (rest.features().has(StateKind.SCHEMAS) && !supported.contains(ClusterFeature.SCHEMAS)) {
             throw new RefusedException(SchemaChange.notUpgraded());

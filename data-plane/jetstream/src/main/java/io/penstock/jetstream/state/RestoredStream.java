@@ -2,12 +2,14 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.store.MemoryStreamStore;
 import java.util.HashMap;
@@ -18,11 +20,17 @@ import java.util.Map;
  * the node's own streams takes part. Not thread-safe.
  */
 public final class RestoredStream {
+    /** The control plane puts the snapshot's id into the stream's metadata under this key. */
+    private static final String RESTORED_FROM = "penstock.restored_from";
+
     private final StreamMachine scratch;
     private final long now;
 
     /** The sequence of the schedule on each subject that has one. */
     private final Map<String, Long> scheduled = new HashMap<>();
+
+    private final SequenceBitmap unclaimed = new SequenceBitmap();
+    private boolean keepsUnclaimed;
 
     /**
      * @param config as the stream will have it
@@ -33,6 +41,19 @@ public final class RestoredStream {
         scratch = new StreamMachine(
                 0, account, now, config.toBuilder().firstSeq(0).build(), nothing, nothing, false);
         this.now = now;
+    }
+
+    /**
+     * An interest stream from a snapshot may lack consumers that its messages were kept for. After this call, a change to
+     * another consumer will not remove those messages. Needs cluster version 16.
+     */
+    public void keepUnclaimed() {
+        StreamConfig config = scratch.config();
+        keepsUnclaimed = config.retention() == RetentionPolicy.INTEREST && config.metadata().containsKey(RESTORED_FROM);
+    }
+
+    private boolean isNeeded(long sequence, String subject) {
+        return scratch.consumerTable().byFilter().anyMatching(subject, consumer -> consumer.needs(sequence) && Retention.retains(consumer));
     }
 
     /**
@@ -53,7 +74,7 @@ public final class RestoredStream {
 
     /** The heap that the gathered state takes. */
     public long memoryBytes() {
-        return scratch.memoryBytes();
+        return scratch.memoryBytes() + unclaimed.memoryBytes();
     }
 
     public int consumers() {
@@ -62,6 +83,9 @@ public final class RestoredStream {
 
     /** Notes what a message's headers say of it; sequences rise. */
     public void message(long sequence, long timestampNanos, String subject, byte[] block) {
+        if (keepsUnclaimed && !isNeeded(sequence, subject)) {
+            unclaimed.add(sequence);
+        }
         PublishHeaders headers = scratch.intake().restored(sequence, timestampNanos, block, now);
         StreamConfig config = scratch.config();
         SourcePosition position =
@@ -96,6 +120,7 @@ public final class RestoredStream {
     /** The body of the record that makes the stream whole, once its messages are there. */
     public byte[] end(StreamConfig config, long firstSequence, long lastSequence, long lastTimestampNanos) {
         scratch.configure(config);
+        scratch.retention().unclaimed(unclaimed.size() == 0 ? null : unclaimed);
         ByteWriter out = new ByteWriter(4096);
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.

@@ -532,7 +532,8 @@ public final class StreamMachine implements Checkpointed {
     private long coreBytes() {
         long ofConsumers = consumers.memoryBytes()
                 + (long) consumers.size() * StateEncoding.CONSUMER_BYTES
-                + searches.memoryBytes();
+                + searches.memoryBytes()
+                + retention.memoryBytes();
         return FIXED_BYTES + messages.expiry().memoryBytes() + lost().memoryBytes() + ofConsumers;
     }
 

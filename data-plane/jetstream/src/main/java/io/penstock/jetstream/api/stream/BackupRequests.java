@@ -38,6 +38,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Optional;
@@ -148,7 +149,9 @@ public final class BackupRequests {
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
-        RestoredReaders readers = RestoredReaders.of(call);
+        // On older nodes, only a consumer can keep a message in an interest stream.
+        boolean needsAll = config.retention() == RetentionPolicy.INTEREST && !group.supports(ClusterFeature.UNCLAIMED_MESSAGES);
+        RestoredReaders readers = needsAll ? RestoredReaders.ALL : RestoredReaders.of(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {

@@ -20,12 +20,14 @@ import java.util.List;
 record RestoredReaders(
         @JsonProperty("connectors") List<String> connectors,
         @JsonProperty("copies") boolean copies) {
+    static final RestoredReaders ALL = new RestoredReaders(null, true);
+
     private static final String HEADER = "Penstock-Readers";
 
     static RestoredReaders of(ApiCall call) throws InvalidJsonException {
         String header = call.management() && call.headers().length > 0 ? Headers.value(call.headers(), HEADER) : null;
         return header == null
-                ? new RestoredReaders(null, true)
+                ? ALL
                 : JetStreamJson.read(header.getBytes(StandardCharsets.UTF_8), RestoredReaders.class, false);
     }
 

@@ -1,0 +1,101 @@
+package io.penstock.jetstream.state;
+
+import static io.penstock.jetstream.state.TestingRecords.START;
+import static io.penstock.jetstream.state.TestingRecords.consumer;
+import static io.penstock.jetstream.state.TestingRecords.deleteConsumer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.state.TestingRecords.Entry;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Of six restored messages, the only restored consumer needs 4 and 6. */
+class RestoredInterestTest {
+    private static final String INTEREST = "'retention':'interest'";
+    private static final String SNAPSHOT = INTEREST + ",'metadata':{'penstock.restored_from':'snap'}";
+    private static final String EXPLICIT = "'ack_policy':'explicit'";
+
+    private StreamMachine stream;
+
+    private void restore(String fields) {
+        stream = TestingRecords.stream(fields, true);
+        apply(consumer("own", EXPLICIT + ",'filter_subject':'s.0'"));
+        ConsumerState own = stream.consumer("own").copy();
+        own.startAt(3);
+        stream = TestingRecords.stream(fields, true);
+        stream.place(new StreamPlacement(0, 0, Phase.IMPORTING, 0));
+        RestoredStream restored = new RestoredStream("A", stream.config(), START);
+        restored.keepUnclaimed();
+        restored.consumer("own", own.config(), own.progress(), 6, 0);
+        ByteWriter messages = new ByteWriter(64);
+        for (int sequence = 1; sequence <= 6; sequence++) {
+            String subject = "s." + sequence % 2;
+            restored.message(sequence, START, subject, Headers.NONE);
+            RestoredStream.addMessage(messages, sequence, START, subject, new byte[1], 0);
+        }
+        StreamCopy.takeMessages(stream, new ByteReader(messages.toBytes()));
+        StreamCopy.takeRest(stream, new ByteReader(restored.end(stream.config(), 1, 6, START)));
+    }
+
+    /** Returns the sequences that are left. */
+    private List<Long> apply(Entry record) {
+        assertThat(TestingRecords.apply(stream, START, record)).isNotInstanceOf(ApplyResult.Refused.class);
+        return LongStream.rangeClosed(1, 6)
+                .filter(sequence -> stream.store().nextSequence(SubjectFilter.ALL, sequence) == sequence)
+                .boxed()
+                .toList();
+    }
+
+    private Entry reset(long sequence) {
+        return TestingRecords.reset(stream.consumer("own").id(), sequence);
+    }
+
+    @Test
+    void changesOfAConsumerRemoveOnlyItsOwnMessagesAlsoAfterARestart() throws IOException {
+        restore(SNAPSHOT);
+        assertThat(apply(reset(5))).containsExactly(1L, 2L, 3L, 5L, 6L);
+
+        stream.begin(1).write();
+        stream = StreamMachine.recover(1, "A", stream.store(), null);
+
+        assertThat(apply(consumer("own", EXPLICIT + ",'filter_subject':'s.2'").deferred())).containsExactly(1L, 2L, 3L, 5L);
+        assertThat(apply(deleteConsumer("own"))).containsExactly(1L, 2L, 3L, 5L);
+    }
+
+    @Test
+    void aNewConsumersAcksRemoveThemAndFreeTheList() {
+        restore(SNAPSHOT);
+        apply(deleteConsumer("own"));
+        apply(consumer("new", EXPLICIT));
+        for (long sequence : new long[] {1, 2, 3, 5}) {
+            assertThat(stream.retention().memoryBytes()).isPositive();
+            ConsumerState reader = stream.consumer("new");
+            Entry acked = TestingRecords.progress(reader, ops -> {
+                ops.deliver(sequence - reader.deliveredStream());
+                ops.ack(sequence);
+            });
+            assertThat(apply(acked)).doesNotContain(sequence);
+        }
+        assertThat(stream.retention().memoryBytes()).isZero();
+    }
+
+    @Test
+    void aLaterChangeToInterestRetentionRemovesThem() {
+        restore(SNAPSHOT);
+        apply(TestingRecords.update("'retention':'limits'"));
+        assertThat(apply(TestingRecords.update(SNAPSHOT))).containsExactly(4L, 6L);
+    }
+
+    @Test
+    void aClientsOwnBackupKeepsOnlyWhatConsumersNeed() {
+        restore(INTEREST);
+        assertThat(apply(reset(5))).containsExactly(6L);
+    }
+}
