@@ -50,7 +50,7 @@ class DeviceRecordsTest {
     @AfterEach
     void cleanUp() {
         QuarkusTransaction.requiringNew().run(() -> sql.update("delete from account_service.device_record"));
-        TestingNodes.stop(node);
+        TestingNodeLauncher.stop(node);
     }
 
     @Test
@@ -75,7 +75,7 @@ class DeviceRecordsTest {
             assertThat(device.publish("New", "m", 1)).isLessThan(0x80);
         }
 
-        TestingNodes.stop(node);
+        TestingNodeLauncher.stop(node);
         startEmptyNode();
         awaitLogin(password);
         try (MqttWireClient device = connect(issued.text("jwt"))) {
@@ -100,7 +100,7 @@ class DeviceRecordsTest {
         assertThat(issued.text("creds")).isNull();
         awaitLogin(issued.text("password"));
 
-        TestingNodes.stop(node);
+        TestingNodeLauncher.stop(node);
         startEmptyNode();
         awaitLogin(issued.text("password"));
 
@@ -164,7 +164,7 @@ class DeviceRecordsTest {
         mqttPort = TestingNatsServer.freePort();
         Path folder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
         Files.copy(TestingEnvironment.bootstrapDir().resolve("operator.conf"), folder.resolve("operator.conf"));
-        node = TestingNodes.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
+        node = TestingNodeLauncher.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
                 server_name: n1
                 include ./operator.conf
                 resolver { type: full, dir: "%s", allow_delete: true }

@@ -163,7 +163,7 @@ class MeteringAccountTest {
 
     private static ServerProcess launch() throws IOException {
         Path folder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
-        return TestingNodes.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
+        return TestingNodeLauncher.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
                 %s
                 %s
                 resolver: { type: full, dir: "%s" }

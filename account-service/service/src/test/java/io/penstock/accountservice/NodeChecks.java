@@ -98,7 +98,7 @@ abstract class NodeChecks {
         if (node != null) {
             ServerProcess stopping = node;
             node = null;
-            TestingNodes.stop(stopping);
+            TestingNodeLauncher.stop(stopping);
         }
     }
 
@@ -568,7 +568,7 @@ abstract class NodeChecks {
                 nodeFolder.resolve("operator.conf"),
                 operatorConf.apply(
                         Files.readString(TestingEnvironment.bootstrapDir().resolve("operator.conf"))));
-        return TestingNodes.start(executable(), TestingEnvironment.nodePort(), nodeFolder, """
+        return TestingNodeLauncher.start(executable(), TestingEnvironment.nodePort(), nodeFolder, """
                 server_name: n1
                 include ./%s
                 resolver: { type: full, dir: "%s", allow_delete: true, interval: "2m" }

@@ -82,7 +82,7 @@ class ReferenceClusterTest {
         String before = Files.readString(resolverFile("n1", publicKey));
         assertThat(resolverFile("n2", publicKey)).hasContent(before);
 
-        TestingNodes.stop(other);
+        TestingNodeLauncher.stop(other);
         controlPlane.put("/accounts/" + account, Wishes.account(2, "acme 2", "active"));
         awaitSynced();
         String after = Files.readString(resolverFile("n1", publicKey));
@@ -171,7 +171,7 @@ class ReferenceClusterTest {
         Files.writeString(
                 home.resolve("operator.conf"),
                 Files.readString(TestingEnvironment.bootstrapDir().resolve("operator.conf")));
-        return TestingNodes.start(Programs.reference(), port, home, """
+        return TestingNodeLauncher.start(Programs.reference(), port, home, """
                 server_name: %s
                 include ./operator.conf
                 resolver: { type: full, dir: "%s", allow_delete: true, interval: "10m" }

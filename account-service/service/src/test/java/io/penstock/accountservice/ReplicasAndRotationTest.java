@@ -325,7 +325,7 @@ class ReplicasAndRotationTest {
         assertThat(refused.output()).contains("nodes need the current operator.conf");
 
         installation.admin("trust", "fetch", "--into", "trust").succeed();
-        TestingNodes.stop(node);
+        TestingNodeLauncher.stop(node);
         node = installation.node();
         installation.awaitReadiness(0, 200, "\"connected\": true");
         Map<Path, String> earlier = new HashMap<>();
@@ -335,7 +335,7 @@ class ReplicasAndRotationTest {
             }
         }
         installation.admin("keys", "rotate-signing-key").succeed();
-        TestingNodes.stop(node);
+        TestingNodeLauncher.stop(node);
         // Now the folder is that of a node that was down during the rotation.
         for (Map.Entry<Path, String> file : earlier.entrySet()) {
             Files.writeString(file.getKey(), file.getValue());

@@ -119,7 +119,7 @@ class TenantIdentitiesTest {
         if (node == null) {
             Path folder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
             Files.copy(TestingEnvironment.bootstrapDir().resolve("operator.conf"), folder.resolve("operator.conf"));
-            node = TestingNodes.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
+            node = TestingNodeLauncher.start(Programs.broker(), TestingEnvironment.nodePort(), folder, """
                     include ./operator.conf
                     resolver { type: full, dir: "%s", allow_delete: true }
                     jetstream { store_dir: "%s" }
@@ -133,7 +133,7 @@ class TenantIdentitiesTest {
     @AfterAll
     static void stopNode() {
         if (node != null) {
-            TestingNodes.stop(node);
+            TestingNodeLauncher.stop(node);
             node = null;
         }
     }

@@ -118,7 +118,7 @@ final class TestingInstallation implements AutoCloseable {
 
     /** Starts the node from the files in {@code trust}, and waits until it is ready. */
     ServerProcess node() throws IOException {
-        node = TestingNodes.start(Programs.broker(), nodePort, folder, """
+        node = TestingNodeLauncher.start(Programs.broker(), nodePort, folder, """
                 include "trust/operator.conf"
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s" }

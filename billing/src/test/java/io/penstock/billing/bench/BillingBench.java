@@ -8,7 +8,7 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
-import io.penstock.billing.metering.TestingNode;
+import io.penstock.billing.metering.TestingUsageReporter;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.subscription.MonthClose;
 import io.penstock.claims.TestingNatsServer;
@@ -211,8 +211,8 @@ class BillingBench {
         List<String> keys = IntStream.range(0, workload.accounts())
                 .mapToObj(Workload::publicKey)
                 .toList();
-        List<TestingNode> nodes = IntStream.range(0, NODES)
-                .mapToObj(_ -> new TestingNode(Instant.now()))
+        List<TestingUsageReporter> nodes = IntStream.range(0, NODES)
+                .mapToObj(_ -> new TestingUsageReporter(Instant.now()))
                 .toList();
         List<byte[]> reports = new ArrayList<>();
         Instant first = Instant.now();

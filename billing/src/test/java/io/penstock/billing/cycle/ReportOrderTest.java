@@ -3,7 +3,7 @@ package io.penstock.billing.cycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.billing.metering.Intake;
-import io.penstock.billing.metering.TestingNode;
+import io.penstock.billing.metering.TestingUsageReporter;
 import io.penstock.billing.testing.InvoicingTest;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
@@ -31,7 +31,8 @@ class ReportOrderTest extends InvoicingTest {
         for (int seed = 0; seed < orgs.length; seed++) {
             Random random = new Random(seed);
             List<byte[]> reports = new ArrayList<>();
-            for (TestingNode node : List.of(new TestingNode(start), new TestingNode(start))) {
+            for (TestingUsageReporter node :
+                    List.of(new TestingUsageReporter(start), new TestingUsageReporter(start))) {
                 for (long i = 1; i <= 6; i++) {
                     Instant time = start.plusSeconds(600 * i);
                     byte[] report = node.report(orgs[seed].publicKey(), time.minusSeconds(600), time, 20 * GB * i);

@@ -95,7 +95,7 @@ class IntakeEdgeCasesTest extends IntakeTestBase {
     void case06RestartsCountFromZeroAndFallingCountersCountNothing() {
         ingest(report(0, 5, 100));
         for (int restart = 1; restart <= 2; restart++) {
-            node = new TestingNode(ten.plusSeconds(5L + restart));
+            node = new TestingUsageReporter(ten.plusSeconds(5L + restart));
             ingest(report(5, 9, 40));
         }
         assertThat(egress()).isEqualTo(180);
@@ -128,7 +128,7 @@ class IntakeEdgeCasesTest extends IntakeTestBase {
                 () -> sql.first("select max(valid_from) moved from usage_owner", row -> Sql.instant(row, "moved"))
                         .orElseThrow());
         Instant realMoved = real(moved);
-        ingest(new TestingNode(Instant.now().minusSeconds(600))
+        ingest(new TestingUsageReporter(Instant.now().minusSeconds(600))
                 .report(org.publicKey(), realMoved.minusSeconds(100), realMoved.plusSeconds(300), 400));
 
         Map<String, Usage> projects =

@@ -35,7 +35,7 @@ class IntakeTest extends IntakeTestBase {
             List<byte[]> reports = new ArrayList<>();
             long expected = 0;
             for (int boot = 0; boot < 3; boot++) {
-                TestingNode one = new TestingNode(ten);
+                TestingUsageReporter one = new TestingUsageReporter(ten);
                 long egress = 0;
                 for (long i = 0; i < 10; i++) {
                     egress += random.nextInt(1_000_000);
@@ -117,7 +117,7 @@ class IntakeTest extends IntakeTestBase {
 
     @Test
     void connectionsAreSummedOverNodes() {
-        TestingNode other = new TestingNode(ten);
+        TestingUsageReporter other = new TestingUsageReporter(ten);
         for (int second = 5; second <= 15; second += 5) {
             ingest(connections(node, second, 30));
             ingest(connections(other, second + 2, 12));
@@ -128,7 +128,7 @@ class IntakeTest extends IntakeTestBase {
 
     @Test
     void clientsOfADeadNodeAreNotCountedTwice() {
-        TestingNode survivor = new TestingNode(ten);
+        TestingUsageReporter survivor = new TestingUsageReporter(ten);
         ingest(connections(node, 5, 30), connections(survivor, 7, 1));
         ingest(connections(node, 10, 30), connections(survivor, 12, 31));
         ingest(connections(survivor, 17, 31));
@@ -217,7 +217,7 @@ class IntakeTest extends IntakeTestBase {
         assertThat(audit.compare(org.id())).isEmpty();
     }
 
-    private byte[] connections(TestingNode from, int second, int number) {
+    private byte[] connections(TestingUsageReporter from, int second, int number) {
         return from.report(List.of(org.publicKey()), ten.plusSeconds(second - 5L), ten.plusSeconds(second), 0, number);
     }
 }

@@ -25,7 +25,7 @@ abstract class IntakeTestBase extends BillingTest {
 
     Org org;
     BillingPeriod month;
-    TestingNode node;
+    TestingUsageReporter node;
 
     /** Ten o'clock on the month's first day, in real time. */
     Instant ten;
@@ -35,7 +35,7 @@ abstract class IntakeTestBase extends BillingTest {
         org = newOrg();
         month = startMonth();
         ten = real(month.start().plus(10, HOURS));
-        node = new TestingNode(Instant.now());
+        node = new TestingUsageReporter(Instant.now());
     }
 
     /** By the clock's present offset. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.billing.metering.Intake;
-import io.penstock.billing.metering.TestingNode;
+import io.penstock.billing.metering.TestingUsageReporter;
 import io.penstock.billing.store.Ids;
 import io.penstock.billing.testing.BillingTest;
 import io.quarkus.narayana.jta.QuarkusTransaction;
@@ -30,7 +30,7 @@ class ReconciliationTest extends BillingTest {
     void hoursThatDifferFromTheCountersAreFound() {
         Org org = newOrg();
         Instant now = Instant.now();
-        intake.ingest(List.of(new TestingNode(now).report(org.publicKey(), now, now, 100)), now);
+        intake.ingest(List.of(new TestingUsageReporter(now).report(org.publicKey(), now, now, 100)), now);
         assertThat(audit.compare(org.id())).isEmpty();
 
         transactions.tenant(org.id(), () -> sql.update("update usage_hour set egress_bytes = egress_bytes + 3"));
@@ -43,7 +43,8 @@ class ReconciliationTest extends BillingTest {
     void quarantinedAndUnattributedUsageIsReported() {
         String key = Ids.next("A");
         Instant now = Instant.now();
-        intake.ingest(List.of(new TestingNode(now).report(key, now, now, 100), "not a report".getBytes(UTF_8)), now);
+        intake.ingest(
+                List.of(new TestingUsageReporter(now).report(key, now, now, 100), "not a report".getBytes(UTF_8)), now);
 
         assertThat(detailOfFailed("no_unattributed_usage")).contains(key + ": 100 bytes");
         assertThat(detailOfFailed("no_quarantined_reports")).contains("not a report");

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.TestingMembers.Member;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JsException;
@@ -167,7 +167,7 @@ class AccountLimitsTest {
                 "$JS.API.STREAM.RESTORE." + name,
                 "{\"config\":{\"name\":\"" + name + "\",\"subjects\":[\"" + name + ".>\"],\"num_replicas\":" + replicas
                         + more + "},\"state\":{}}");
-        JsonNode json = TestingNode.json(answer);
+        JsonNode json = TestingSimNode.json(answer);
         assertThat(json.at("/type").asText()).endsWith("stream_restore_response");
         assertThat(json.at("/deliver_subject").asText("none")).isEmpty();
         return json.at("/error/err_code").asInt();

@@ -33,7 +33,7 @@ class AccountPolicyTest {
     void raisesNewStreamsToTheMinimumAndLeavesExistingOnes() {
         TestingMembers c = cluster();
         c.create("OLD", 1, "");
-        c.limit(TestingNode.UNLIMITED.withPolicy(3, true));
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(3, true));
 
         assertThat(c.create("NEW", 1, "").at("/config/num_replicas").asInt()).isEqualTo(3);
         assertThat(replicas(c, c.create("NEW", 1, ""))).isEqualTo(3);
@@ -58,13 +58,13 @@ class AccountPolicyTest {
         String direct = "\"allow_direct\":true";
         TestingMembers c = cluster();
         c.create("UNRECORDED", 3, direct);
-        c.limit(TestingNode.UNLIMITED.withPolicy(3, true));
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(3, true));
         assertThat(c.create("ONE", 1, direct).toString()).doesNotContain("declared");
         c.create("THREE", 3, direct);
         assertThat(replicas(c, c.update("ONE", 3, "ONE.>", direct))).isEqualTo(3);
 
         for (int minimum : new int[] {3, 1}) {
-            c.limit(TestingNode.UNLIMITED.withPolicy(minimum, true));
+            c.limit(TestingSimNode.UNLIMITED.withPolicy(minimum, true));
             assertThat(replicas(c, c.create("ONE", 1, direct))).isEqualTo(3);
             assertThat(replicas(c, c.create("UNRECORDED", 1, direct))).isEqualTo(3);
             assertThat(List.of("ONE", "UNRECORDED", "THREE"))
@@ -80,7 +80,7 @@ class AccountPolicyTest {
     @Test
     void aClusterKeepsAProtectedStreamAndAuditsEachRequestOnce() {
         TestingMembers c = cluster();
-        c.limit(TestingNode.UNLIMITED.withPolicy(1, true));
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
         c.create("S", 3, PROTECTED);
         assertThat(error(c.create("S", 3, ""))).isZero();
         assertThat(error(c.update("S", 3, "S.>", ""))).isZero();
@@ -99,21 +99,21 @@ class AccountPolicyTest {
                         "stream.purge S 0");
     }
 
-    private static JsonNode manage(TestingNode node, String subject, String body) {
-        TestingNode.Inbox inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
+    private static JsonNode manage(TestingSimNode node, String subject, String body) {
+        TestingSimNode.Inbox inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
         node.send("$JS.API." + subject, inbox.subject, body);
         node.loop.runAll();
         inbox.close();
-        return TestingNode.json(inbox.take());
+        return TestingSimNode.json(inbox.take());
     }
 
     @Test
     void onlyTheControlPlaneEndsProtectionInAManagedAccountAndTheTenantDoesNotHearIt() {
-        TestingNode node = new TestingNode();
-        node.limits = TestingNode.UNLIMITED.withPolicy(3, true);
+        TestingSimNode node = new TestingSimNode();
+        node.limits = TestingSimNode.UNLIMITED.withPolicy(3, true);
         node.start();
         node.createStream("S", "");
-        TestingNode.Inbox advisories = node.inbox("$JS.EVENT.ADVISORY.API");
+        TestingSimNode.Inbox advisories = node.inbox("$JS.EVENT.ADVISORY.API");
         assertThat(error(manage(node, "STREAM.UPDATE.S", "{\"name\":\"S\"," + PROTECTED + "}")))
                 .isZero();
         assertThat(advisories.messages).isEmpty();
@@ -130,8 +130,8 @@ class AccountPolicyTest {
 
     @Test
     void onlyTheControlPlaneEndsArchivingInAManagedAccount() {
-        TestingNode node = new TestingNode().withArchive();
-        node.limits = TestingNode.UNLIMITED.withPolicy(1, true).withArchive(-1);
+        TestingSimNode node = new TestingSimNode().withArchive();
+        node.limits = TestingSimNode.UNLIMITED.withPolicy(1, true).withArchive(-1);
         node.start().createStream("S", "\"metadata\":{\"penstock.archive_after\":\"7d\"}");
         String after = "/config/metadata/penstock.archive_after";
         String plain = "{\"name\":\"S\"}";
@@ -146,7 +146,7 @@ class AccountPolicyTest {
 
     @Test
     void aClientEndsProtectionInAnAccountThatNobodyManages() {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", PROTECTED);
         assertThat(error(node.api("STREAM.DELETE.S", ""))).isEqualTo(10050);
         node.api("STREAM.UPDATE.S", "{\"name\":\"S\"}");
@@ -155,7 +155,7 @@ class AccountPolicyTest {
 
     @Test
     void auditsChangesOfStreamsAndDurableConsumersAndNothingElse() {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", "");
         node.publish("S", "x");
         node.api("STREAM.INFO.S", "");
@@ -175,16 +175,16 @@ class AccountPolicyTest {
                         "consumer.delete Sd 0",
                         "stream.message_delete S 0",
                         "stream.delete S 0");
-        TestingNode.Message first = node.client.systemEvents.getFirst();
+        TestingSimNode.Message first = node.client.systemEvents.getFirst();
         assertThat(first.subject()).isEqualTo("JS.AUDIT");
-        assertThat(TestingNode.json(first).path("account").asText()).isEqualTo("A");
-        assertThat(TestingNode.json(first).path("client").toString())
+        assertThat(TestingSimNode.json(first).path("account").asText()).isEqualTo("A");
+        assertThat(TestingSimNode.json(first).path("client").toString())
                 .isEqualTo("{\"user\":\"u\",\"name_tag\":\"\",\"host\":\"127.0.0.1\",\"name\":\"test\"}");
     }
 
-    private static List<String> summaries(List<TestingNode.Message> events) {
+    private static List<String> summaries(List<TestingSimNode.Message> events) {
         return events.stream()
-                .map(TestingNode::json)
+                .map(TestingSimNode::json)
                 .map(e -> e.path("action").asText() + " " + e.path("stream").asText()
                         + e.path("consumer").asText() + " " + error(e))
                 .toList();

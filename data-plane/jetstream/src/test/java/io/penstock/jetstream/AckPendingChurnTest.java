@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.GROUP;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.GROUP;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,7 +25,7 @@ class AckPendingChurnTest {
     private static final long STEP = SECOND / 10;
     private static final long ACK_WAIT = 2 * SECOND;
 
-    private final TestingNodes nodes = new TestingNodes(61);
+    private final TestingSimCluster nodes = new TestingSimCluster(61);
     private final Random random = new Random(61);
     private final Set<String> seen = new TreeSet<>();
 

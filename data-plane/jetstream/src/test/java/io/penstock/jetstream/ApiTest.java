@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.consensus.ReplicatedLog;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @ParameterizedTest
     @CsvSource(
@@ -254,17 +254,17 @@ class ApiTest {
         Inbox audit = node.inbox("$JS.EVENT.ADVISORY.API");
         Inbox actions = node.inbox("$JS.EVENT.ADVISORY.STREAM.CREATED.S");
         node.createStream("S", "");
-        JsonNode advisory = TestingNode.json(audit.take());
+        JsonNode advisory = TestingSimNode.json(audit.take());
         assertThat(advisory.get("subject").asText()).isEqualTo("$JS.API.STREAM.CREATE.S");
         assertThat(advisory.at("/client/user").asText()).isEqualTo("u");
-        assertThat(TestingNode.json(actions.take()).get("action").asText()).isEqualTo("create");
+        assertThat(TestingSimNode.json(actions.take()).get("action").asText()).isEqualTo("create");
     }
 
     @Test
     void speaksThroughItsDomain() {
         node.options = node.options.toBuilder().domain("D").build();
         node.crash();
-        JsonNode info = TestingNode.json(node.request("$JS.D.API.INFO", ""));
+        JsonNode info = TestingSimNode.json(node.request("$JS.D.API.INFO", ""));
         assertThat(info.get("domain").asText()).isEqualTo("D");
         node.createStream("KV_b", "\"subjects\":[\"$KV.b.>\"]");
         Message ack = node.request("$JS.D.API.$KV.b.k", "v");

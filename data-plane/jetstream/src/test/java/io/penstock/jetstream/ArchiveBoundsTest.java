@@ -1,6 +1,6 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.group.Waiter;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchiveBoundsTest {
     private static final int MAX_TOMBSTONES = 1000;
 
-    private final TestingNode node = new TestingNode().withArchive();
+    private final TestingSimNode node = new TestingSimNode().withArchive();
 
     @Test
     void aStreamWithTooManyObjectsIsReportedAndKeepsItsMessagesLocally() {

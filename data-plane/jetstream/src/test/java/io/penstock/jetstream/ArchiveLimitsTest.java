@@ -22,7 +22,7 @@ class ArchiveLimitsTest {
 
     private static final String TEN_MESSAGES = "\"metadata\":{\"penstock.local_bytes\":\"10kB\"}";
 
-    private final TestingNode node = new TestingNode().withArchive();
+    private final TestingSimNode node = new TestingSimNode().withArchive();
 
     private static JetStreamLimits plan(long storage, long archive) {
         return new JetStreamLimits(-1, storage, -1, -1, -1, -1, -1, false, Map.of())
@@ -43,17 +43,17 @@ class ArchiveLimitsTest {
     private JsonNode publish(int count) {
         JsonNode answer = null;
         for (int i = 0; i < count && (answer == null || error(answer) == 0); i++) {
-            TestingNode.Inbox inbox = send(1);
+            TestingSimNode.Inbox inbox = send(1);
             for (int step = 0; step < 50 && inbox.messages.isEmpty(); step++) {
                 node.loop.advance(SECOND / 10);
             }
-            answer = TestingNode.json(inbox.messages.getFirst());
+            answer = TestingSimNode.json(inbox.messages.getFirst());
         }
         return answer;
     }
 
-    private TestingNode.Inbox send(int count) {
-        TestingNode.Inbox inbox = node.inbox();
+    private TestingSimNode.Inbox send(int count) {
+        TestingSimNode.Inbox inbox = node.inbox();
         for (int i = 0; i < count; i++) {
             node.send("S", inbox.subject, PAYLOAD);
         }
@@ -79,7 +79,7 @@ class ArchiveLimitsTest {
         for (String setting : List.of("allow_msg_counter", "allow_msg_schedules")) {
             refused(node.createStream("T", TEN_MESSAGES + ",\"" + setting + "\":true"), 10052, setting);
         }
-        refused(new TestingNode().start().createStream("T", TEN_MESSAGES), 10052, "jetstream.archive");
+        refused(new TestingSimNode().start().createStream("T", TEN_MESSAGES), 10052, "jetstream.archive");
         assertThat(node.api("STREAM.INFO.S", "").toString() + node.api("INFO", ""))
                 .doesNotContain("archived_bytes", "local_bytes");
     }
@@ -119,7 +119,7 @@ class ArchiveLimitsTest {
             var _ = node.loop.schedule(5 * SECOND, task);
         };
         publish(20);
-        TestingNode.Inbox waiting = send(4);
+        TestingSimNode.Inbox waiting = send(4);
         assertThat(waiting.messages).isEmpty();
         node.loop.advance(20 * SECOND);
 
@@ -190,7 +190,7 @@ class ArchiveLimitsTest {
         start(plan(100_000, -1), TEN_MESSAGES);
         node.objects.fail();
         publish(20);
-        TestingNode.Inbox early = send(3);
+        TestingSimNode.Inbox early = send(3);
         assertThat(early.messages).isEmpty();
 
         update("\"metadata\":{}");

@@ -4,7 +4,7 @@ import static io.penstock.jetstream.ArchiveContents.objectNames;
 import static io.penstock.jetstream.ArchiveContents.payload;
 import static io.penstock.jetstream.ArchiveContents.readable;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,28 +29,28 @@ class ArchiveMistakesTest {
     private static final Path IDENTITY = Path.of("/archive-identity");
     private static final int GRACE_SECONDS = 800;
 
-    private final TestingNode node = withTenArchived();
+    private final TestingSimNode node = withTenArchived();
     private final TestingObjects objects = node.objects;
 
-    private static TestingNode withTenArchived() {
-        TestingNode node = new TestingNode().withArchive().start();
+    private static TestingSimNode withTenArchived() {
+        TestingSimNode node = new TestingSimNode().withArchive().start();
         node.createStream("S", TestingArchiveFaults.BY_AGE);
         archive(node, 10);
         return node;
     }
 
-    private static StreamMachine stream(TestingNode on) {
+    private static StreamMachine stream(TestingSimNode on) {
         return on.stream("S").machine();
     }
 
-    private static void archive(TestingNode on, int messages) {
+    private static void archive(TestingSimNode on, int messages) {
         for (int i = 0; i < messages; i++) {
             on.publish("S", payload(stream(on).store().state().lastSequence() + 1));
         }
         on.runWithCheckpoints(6);
     }
 
-    private static void run(TestingNode on, int seconds) {
+    private static void run(TestingSimNode on, int seconds) {
         for (int i = 0; i < seconds; i += 10) {
             on.runWithCheckpoints(1);
             on.loop.advance(9 * SECOND);
@@ -58,34 +58,34 @@ class ArchiveMistakesTest {
     }
 
     /** A copy of the node as it is now. The same steps give the same store, apart from its identity. */
-    private TestingNode copy() throws IOException {
-        TestingNode copy = withTenArchived();
+    private TestingSimNode copy() throws IOException {
+        TestingSimNode copy = withTenArchived();
         assertThat(objectNames(stream(copy))).isEqualTo(objectNames(stream(node)));
         copy.disk.writeForced(IDENTITY, node.disk.bytes(IDENTITY));
         copy.objects = objects;
         return copy;
     }
 
-    private static String problem(TestingNode on) {
+    private static String problem(TestingSimNode on) {
         return Reports.failedStream(on.hosts.all().getFirst());
     }
 
-    private static void adopt(TestingNode on) {
+    private static void adopt(TestingSimNode on) {
         String id = problem(on).replaceAll(".*adopt: \"(\\w+)\".*", "$1");
         on.options.archive().objects().adopt(List.of(id));
     }
 
-    private static JsonNode system(TestingNode on, String subject, String body) {
+    private static JsonNode system(TestingSimNode on, String subject, String body) {
         InternalClient client = new TestingInternalClient("$SYS");
         ((StandaloneCatalog) on.hosts.catalog()).serveSystem(client);
         List<JsonNode> replies = new ArrayList<>();
-        client.subscribe("reply", message -> replies.add(TestingNode.json(TestingNode.Message.of(message))));
+        client.subscribe("reply", message -> replies.add(TestingSimNode.json(TestingSimNode.Message.of(message))));
         client.publish("$JS.API." + subject, "reply", new byte[0], json(body).getBytes(UTF_8));
         on.loop.runAll();
         return replies.getFirst();
     }
 
-    private static String lose(TestingNode on, String object) {
+    private static String lose(TestingSimNode on, String object) {
         return system(on, "ARCHIVE.LOSE", "{'object':'" + object + "'}").toString();
     }
 
@@ -96,7 +96,7 @@ class ArchiveMistakesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 10})
     void anOlderDiskChangesNothingInTheArchiveWhateverItsClientsDo(int newerMessages) throws IOException {
-        TestingNode older = copy();
+        TestingSimNode older = copy();
         archive(node, newerMessages);
         run(node, 70);
         Map<String, byte[]> before = new TreeMap<>(objects.contents);
@@ -125,7 +125,7 @@ class ArchiveMistakesTest {
     @Test
     void anOlderDiskReadsItsMergedObjectsAndGoesOnOnceItIsAdopted() throws IOException {
         objects.grace(Duration.ofSeconds(GRACE_SECONDS));
-        TestingNode older = copy();
+        TestingSimNode older = copy();
         for (int i = 0; i < 8; i++) {
             archive(node, 10);
         }

@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.ArchiveContents.payload;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.state.StreamMachine;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archived streams share their nodes with other streams and with older releases. */
 class ArchiveNeighboursTest {
-    private final TestingNodes nodes = new TestingNodes(35);
+    private final TestingSimCluster nodes = new TestingSimCluster(35);
 
     private void create(String name) {
         nodes.create(name, Stored.json("'metadata':{'penstock.archive_after':'1s'}"));
@@ -39,14 +39,14 @@ class ArchiveNeighboursTest {
         StreamConfig changed = nodes.stream("S").machine().config().toBuilder()
                 .metadata(stopped ? Map.of() : Map.of(ArchivePolicy.LOCAL_BYTES_KEY, "1TiB"))
                 .build();
-        nodes.assign("S", changed, TestingNodes.GROUP, "");
+        nodes.assign("S", changed, TestingSimCluster.GROUP, "");
         nodes.cluster.run(SECOND);
         publish("S", 11, 15);
 
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         nodes.runWithCheckpoints(6);
 
-        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        assertThat(nodes.group("S")).isEqualTo(TestingSimCluster.OTHER);
         StreamMachine moved = nodes.stream("S").machine();
         assertThat(moved.archive().lastSequence()).isEqualTo(10);
         assertThat(ArchiveContents.readable(moved)).hasSize(15);
@@ -72,7 +72,7 @@ class ArchiveNeighboursTest {
         // All begin their epochs now, so that no renewal of the marker is among the jobs below.
         names.forEach(name -> publish(name, 1, 1));
         nodes.cluster.run(20 * SECOND);
-        TestingNodes.Node leader = nodes.awaitLeader();
+        TestingSimCluster.Node leader = nodes.awaitLeader();
         List<Runnable> started = new ArrayList<>();
         leader.loops.remote = started::add;
         names.forEach(name -> nodes.publish(name, "x", "next"));

@@ -3,8 +3,8 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingWorker.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StreamStore;
@@ -23,11 +23,11 @@ class ArchiveReadsTest {
     private static final int MESSAGES = 60;
     private static final String FILLER = "x".repeat(15_000);
 
-    private final TestingNode node = new TestingNode().withArchive();
+    private final TestingSimNode node = new TestingSimNode().withArchive();
     private final String midway = GoTime.format(node.loop.now() + MESSAGES / 2 * 1_000_000L);
     private final List<Runnable> hanging = new ArrayList<>();
 
-    private static void fill(TestingNode on, String more) {
+    private static void fill(TestingSimNode on, String more) {
         assertThat(on.start().createStream("S", CONFIG + more).get("error")).isNull();
         for (int i = 1; i <= MESSAGES; i++) {
             on.publish("s." + i / 10 + "." + i % 2, i + FILLER, "KV-Operation", i == 9 ? "PURGE" : "PUT");
@@ -52,14 +52,14 @@ class ArchiveReadsTest {
         node.loop.advance(3 * SECOND);
     }
 
-    private static List<Message> ask(TestingNode on, String subject, String body) {
+    private static List<Message> ask(TestingSimNode on, String subject, String body) {
         Inbox inbox = on.inbox();
         on.send("$JS.API." + subject, inbox.subject, body);
         on.loop.runAll();
         return inbox.messages;
     }
 
-    private static List<Message> pull(TestingNode on, String consumer, String config) {
+    private static List<Message> pull(TestingSimNode on, String consumer, String config) {
         assertThat(new TestingWorker(on, "S", consumer).put(config).get("error"))
                 .isNull();
         return ask(on, "CONSUMER.MSG.NEXT.S." + consumer, "{\"batch\":" + MESSAGES + "}");
@@ -86,9 +86,9 @@ class ArchiveReadsTest {
     }
 
     /** Compares what a reader gets from each. */
-    private void same(TestingNode local, Function<TestingNode, List<Message>> reader) {
+    private void same(TestingSimNode local, Function<TestingSimNode, List<Message>> reader) {
         List<String> answers = new ArrayList<>();
-        for (TestingNode on : List.of(local, node)) {
+        for (TestingSimNode on : List.of(local, node)) {
             emptyCache();
             List<Message> messages = reader.apply(on);
             on.loop.advance(SECOND);
@@ -100,7 +100,7 @@ class ArchiveReadsTest {
 
     @Test
     void answersAsALocalStream() {
-        TestingNode local = new TestingNode().withArchive();
+        TestingSimNode local = new TestingSimNode().withArchive();
         fill(local, "");
         archive("");
         same(local, on -> ask(on, "STREAM.MSG.DELETE.S", "{\"seq\":7}"));
@@ -303,7 +303,7 @@ class ArchiveReadsTest {
 
     @Test
     void aMoveWaitsForItsUploads() {
-        TestingNodes nodes = new TestingNodes(11);
+        TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.create("S", CONFIG + ",\"metadata\":{\"penstock.local_bytes\":\"200KiB\"}");
         for (int i = 1; i <= 24; i++) {
             assertThat(nodes.publish("s.a", i + FILLER.repeat(8), "id" + i)
@@ -313,7 +313,7 @@ class ArchiveReadsTest {
         }
         nodes.runWithCheckpoints(5);
         nodes.objects.fail(Operation.PUT);
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         nodes.runWithCheckpoints(5);
         assertThat(nodes.moving("S")).isTrue();
 

@@ -3,7 +3,7 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.ArchiveContents.objectNames;
 import static io.penstock.jetstream.ArchiveContents.payload;
 import static io.penstock.jetstream.ArchiveContents.readable;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.group.GroupContext;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three replicas share one archive through changes of leader, moves and damage. */
 class ArchiverClusterTest {
-    private final TestingNodes nodes = new TestingNodes(34);
+    private final TestingSimCluster nodes = new TestingSimCluster(34);
     private int published;
 
     private void create() {
@@ -83,7 +83,7 @@ class ArchiverClusterTest {
     void aDeposedLeaderFinishesAnUploadAndReplicasCutTheirSegmentsDifferently() throws IOException {
         create();
         nodes.cluster.run(6 * SECOND);
-        TestingNodes.Node old = nodes.awaitLeader();
+        TestingSimCluster.Node old = nodes.awaitLeader();
         // Only this replica seals its open segment here.
         old.checkpoint();
         List<Runnable> delayed = new ArrayList<>();
@@ -131,11 +131,11 @@ class ArchiverClusterTest {
         create();
         nodes.runWithCheckpoints(7);
         List<String> before = nodes.objects.names();
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         assertAllArchived(25);
         assertThat(nodes.objects.names()).doesNotContainAnyElementsOf(before);
 
-        String leader = nodes.cluster.leader(TestingNodes.OTHER);
+        String leader = nodes.cluster.leader(TestingSimCluster.OTHER);
         nodes.delete("S");
         nodes.cluster.run(SECOND);
         nodes.crash(leader, true);
@@ -152,14 +152,14 @@ class ArchiverClusterTest {
         create();
         nodes.runWithCheckpoints(7);
         List<String> atSource = nodes.objects.names();
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         nodes.runWithCheckpoints(10);
         assertThat(nodes.objects.names()).doesNotContainAnyElementsOf(atSource);
 
         List<String> atTarget = objectNames(nodes.stream("S").machine());
         nodes.delete("S");
         sweep();
-        nodes.crash(nodes.cluster.leader(TestingNodes.OTHER), true);
+        nodes.crash(nodes.cluster.leader(TestingSimCluster.OTHER), true);
         nodes.runWithCheckpoints(10);
         assertThat(nodes.objects.names()).isNotEmpty().containsAll(atTarget);
         sweep();
@@ -173,7 +173,7 @@ class ArchiverClusterTest {
         nodes.cluster.run(6 * SECOND);
         StreamMachine source = nodes.stream("S").machine();
         GroupContext target = nodes.nodes
-                .get(nodes.cluster.leader(TestingNodes.OTHER))
+                .get(nodes.cluster.leader(TestingSimCluster.OTHER))
                 .groups
                 .get(1)
                 .engine

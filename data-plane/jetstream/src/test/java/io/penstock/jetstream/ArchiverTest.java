@@ -5,7 +5,7 @@ import static io.penstock.jetstream.ArchiveContents.objectNames;
 import static io.penstock.jetstream.ArchiveContents.payload;
 import static io.penstock.jetstream.ArchiveContents.readable;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchiverTest {
     private static final String BY_AGE = "'metadata':{'penstock.archive_after':'1s'}";
 
-    private TestingNode node = new TestingNode().withArchive().start();
+    private TestingSimNode node = new TestingSimNode().withArchive().start();
     private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
 
     private void create(String settings, int messages) {
@@ -307,7 +307,7 @@ class ArchiverTest {
 
     @Test
     void withoutSyncNothingIsUploadedBeforeTheEpochIsDurable() {
-        node = new TestingNode().withArchive();
+        node = new TestingSimNode().withArchive();
         node.options = node.options.toBuilder().syncAlways(false).build();
         node.start();
         create(BY_AGE, 5);
@@ -334,7 +334,7 @@ class ArchiverTest {
                 () -> node.checkpoint(),
                 () -> node.loop.advance(40 * SECOND));
         for (int done = 1; done <= steps.size(); done++) {
-            node = new TestingNode().withArchive().start();
+            node = new TestingSimNode().withArchive().start();
             create(BY_AGE, 20);
             for (Runnable step : steps.subList(0, done)) {
                 step.run();
@@ -354,7 +354,7 @@ class ArchiverTest {
         InternalClient client = new TestingInternalClient("$SYS");
         ((StandaloneCatalog) node.hosts.catalog()).serveSystem(client);
         List<JsonNode> replies = new ArrayList<>();
-        client.subscribe("reply", message -> replies.add(TestingNode.json(TestingNode.Message.of(message))));
+        client.subscribe("reply", message -> replies.add(TestingSimNode.json(TestingSimNode.Message.of(message))));
         client.publish("$JS.API." + subject, "reply", new byte[0], json(body).getBytes(StandardCharsets.UTF_8));
         node.loop.runAll();
         assertThat(replies).hasSize(1);

@@ -1,13 +1,13 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.OTHER;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.OTHER;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,7 @@ class BatchClusterTest {
                 : new String[] {"Nats-Batch-Id", id, "Nats-Batch-Sequence", "" + sequence};
     }
 
-    private static void stage(TestingNodes nodes, String id, int from, int to) {
+    private static void stage(TestingSimCluster nodes, String id, int from, int to) {
         for (int i = from; i <= to; i++) {
             Message answer = nodes.request(SECOND, "s." + i, "m" + i, headers(id, i, false));
             assertThat(answer).isNotNull();
@@ -30,8 +30,8 @@ class BatchClusterTest {
         }
     }
 
-    private static JsonNode commit(TestingNodes nodes, String id, int sequence) {
-        return TestingNode.json(
+    private static JsonNode commit(TestingSimCluster nodes, String id, int sequence) {
+        return TestingSimNode.json(
                 nodes.request(5 * SECOND, "s." + sequence, "m" + sequence, headers(id, sequence, true)));
     }
 
@@ -41,7 +41,7 @@ class BatchClusterTest {
 
     @Test
     void aNewLeaderKnowsNothingOfOpenBatches() {
-        TestingNodes nodes = new TestingNodes(11);
+        TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.create("S", ATOMIC);
         Inbox told = nodes.inbox();
         stage(nodes, "b", 1, 3);
@@ -70,7 +70,7 @@ class BatchClusterTest {
 
     /** Lets whichever node comes to it die at this moment after the commit was sent; false when there is no such. */
     private static boolean crashAt(int moment, boolean power) {
-        TestingNodes nodes = new TestingNodes(100 + moment);
+        TestingSimCluster nodes = new TestingSimCluster(100 + moment);
         nodes.create("S", ATOMIC);
         nodes.publish("s.0", "before", "before");
         nodes.settle();
@@ -104,7 +104,7 @@ class BatchClusterTest {
 
     @Test
     void everyReplicaHasTheBatchAfterPowerIsLostEverywhere() {
-        TestingNodes nodes = new TestingNodes(12);
+        TestingSimCluster nodes = new TestingSimCluster(12);
         nodes.create("S", ATOMIC);
         stage(nodes, "b", 1, 2);
         assertThat(commit(nodes, "b", 3).get("seq").asInt()).isEqualTo(3);
@@ -120,7 +120,7 @@ class BatchClusterTest {
 
     @Test
     void aCommitThatMeetsAMoveStoresNothingAndIsRefused() {
-        TestingNodes nodes = new TestingNodes(13);
+        TestingSimCluster nodes = new TestingSimCluster(13);
         nodes.create("S", ATOMIC);
         stage(nodes, "b", 1, 2);
         nodes.move("S", OTHER);

@@ -3,8 +3,8 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.config.BatchLimits;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ class BatchTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String ATOMIC = "\"subjects\":[\"s.>\"],\"allow_direct\":true,\"allow_atomic\":true";
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     private void start(String more) {
         node.start();
@@ -177,7 +177,7 @@ class BatchTest {
         stage("s.a", "b", 1);
         refused(10176, node.publish("s.a", "x", headers("b", 3, null)));
         refused(10176, last("s.a", "b", 2));
-        JsonNode advisory = TestingNode.json(told.take());
+        JsonNode advisory = TestingSimNode.json(told.take());
         assertThat(advisory.get("type").asText()).isEqualTo("io.nats.jetstream.advisory.v1.stream_batch_abandoned");
         assertThat(advisory.get("stream").asText()).isEqualTo("S");
         assertThat(advisory.get("batch").asText()).isEqualTo("b");
@@ -195,7 +195,7 @@ class BatchTest {
         node.loop.advance(9 * SECOND);
         stage("s.a", "steady", 2);
         node.loop.advance(2 * SECOND);
-        assertThat(TestingNode.json(told.take()).get("reason").asText()).isEqualTo("timeout");
+        assertThat(TestingSimNode.json(told.take()).get("reason").asText()).isEqualTo("timeout");
         refused(10176, last("s.a", "slow", 2));
         assertThat(last("s.a", "steady", 3).get("count").asInt()).isEqualTo(3);
         assertThat(told.messages).isEmpty();
@@ -215,7 +215,7 @@ class BatchTest {
         JsonNode refused = last("s.a", "b", 4);
         refused(10199, refused);
         assertThat(refused.at("/error/description").asText()).isEqualTo("atomic publish batch is too large: 3");
-        assertThat(TestingNode.json(told.take()).get("reason").asText()).isEqualTo("large");
+        assertThat(TestingSimNode.json(told.take()).get("reason").asText()).isEqualTo("large");
         for (int i = 1; i <= 3; i++) {
             stage("s.a", "c", i);
         }
@@ -424,7 +424,7 @@ class BatchTest {
     @Test
     void aBatchOnItsWayIntoTheLogIsThereWhollyOrNotAtAll() {
         for (boolean committed : new boolean[] {true, false}) {
-            TestingNode one = new TestingNode().start();
+            TestingSimNode one = new TestingSimNode().start();
             one.createStream("S", ATOMIC);
             one.request("s.a", "1", headers("b", 1, null));
             one.log.hold();
@@ -453,7 +453,7 @@ class BatchTest {
     void tenantsDoNotMeetInBatchesOfOneName() {
         start("");
         TestingInternalClient other = new TestingInternalClient("B");
-        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingSimNode.UNLIMITED);
         node.loop.runAll();
         List<String> answers = new ArrayList<>();
         other.subscribe("_INBOX.b", m -> {
@@ -465,11 +465,11 @@ class BatchTest {
         other.publish("$JS.API.STREAM.CREATE.S", null, new byte[0], config);
         node.loop.runAll();
         stage("s.a", "same", 1);
-        other.publish("s.a", "_INBOX.b", TestingNode.headers(headers("same", 2, "1")), new byte[] {'x'});
+        other.publish("s.a", "_INBOX.b", TestingSimNode.headers(headers("same", 2, "1")), new byte[] {'x'});
         node.loop.runAll();
         assertThat(answers).hasSize(1);
         assertThat(answers.getFirst()).contains("10176");
-        other.publish("s.a", "_INBOX.b", TestingNode.headers(headers("same", 1, "1")), new byte[] {'x'});
+        other.publish("s.a", "_INBOX.b", TestingSimNode.headers(headers("same", 1, "1")), new byte[] {'x'});
         node.loop.runAll();
         assertThat(answers.getLast()).isEqualTo("{\"stream\":\"S\",\"seq\":1,\"batch\":\"same\",\"count\":1}");
         assertThat(last("s.b", "same", 2).get("count").asInt()).isEqualTo(2);

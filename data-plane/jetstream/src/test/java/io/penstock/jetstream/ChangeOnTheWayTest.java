@@ -152,12 +152,12 @@ class ChangeOnTheWayTest {
         client.publish(
                 "$JS.API.STREAM.CREATE.T",
                 "late",
-                TestingNode.headers(),
+                TestingSimNode.headers(),
                 "{\"name\":\"T\",\"num_replicas\":3}".getBytes(UTF_8));
         cluster.nodes.run(SECOND);
         assertThat(cluster.api("STREAM.INFO.T", "").has("state")).isTrue();
 
-        var _ = client.subscribe("late", m -> answers.add(TestingNode.json(TestingNode.Message.of(m))));
+        var _ = client.subscribe("late", m -> answers.add(TestingSimNode.json(TestingSimNode.Message.of(m))));
         cluster.nodes.run(5 * SECOND);
 
         assertThat(answers)

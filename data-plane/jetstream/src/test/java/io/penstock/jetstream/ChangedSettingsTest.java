@@ -7,8 +7,8 @@ import static io.penstock.jetstream.TestingWorker.payloads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.MessageExpiry;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -27,7 +27,7 @@ class ChangedSettingsTest {
     private static final long HOUR = 3_600 * SECOND;
     private static final String TTLS = ",'allow_msg_ttl':true";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final TestingWorker worker = new TestingWorker(node, "S", "c");
 
     private void update(String stream, String fields) {
@@ -98,7 +98,7 @@ class ChangedSettingsTest {
 
     @Test
     void ttlsAreReadFromTheArchive() {
-        TestingNode archived = new TestingNode().withArchive().start();
+        TestingSimNode archived = new TestingSimNode().withArchive().start();
         String mirror = "'mirror':{'name':'S'}," + TestingArchiveFaults.BY_AGE;
         archived.createStream("S", json("'subjects':['S']" + TTLS));
         archived.createStream("C", json(mirror));
@@ -208,13 +208,13 @@ class ChangedSettingsTest {
 
     @Test
     void noReplicaReadsStoredTtlsWhileANodeRunsTheLastRelease() {
-        TestingNodes nodes = new TestingNodes(1);
+        TestingSimCluster nodes = new TestingSimCluster(1);
         nodes.create("S", "");
         nodes.publish("S", "m", "id");
         nodes.ofLastRelease.add("n3");
         StreamConfig config = nodes.assignments.streams.get("S").config();
 
-        nodes.assign("S", config.toBuilder().allowMsgTtl(true).build(), TestingNodes.GROUP, "");
+        nodes.assign("S", config.toBuilder().allowMsgTtl(true).build(), TestingSimCluster.GROUP, "");
         nodes.cluster.runUntil(() -> nodes.stream("S").machine().config().allowMsgTtl(), SECOND);
 
         assertThat(MessageExpiry.indexOf(nodes.stream("S").machine()).firstUnread())

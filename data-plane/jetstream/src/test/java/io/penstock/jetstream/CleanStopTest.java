@@ -1,11 +1,11 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +26,13 @@ class CleanStopTest {
 
     @Test
     void aNodeAloneKnowsWhatWasDeliveredAndAcknowledged() {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", "\"subjects\":[\"s.>\"]");
         node.createConsumer("S", "c", CONSUMER);
         for (int i = 0; i < 6; i++) {
             node.publish("s.1", "v" + i);
         }
-        TestingNode.Inbox box = node.inbox();
+        TestingSimNode.Inbox box = node.inbox();
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", box.subject, "6");
         node.loop.runAll();
         assertThat(box.messages).hasSize(6);
@@ -75,12 +75,12 @@ class CleanStopTest {
 
     @Test
     void whoCouldNotHandOverGoesOn() {
-        TestingNodes nodes = new TestingNodes(3);
+        TestingSimCluster nodes = new TestingSimCluster(3);
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         nodes.createConsumer("S", "c", CONSUMER);
         Inbox box = nodes.pull("S", "c", "{\"batch\":10,\"expires\":60000000000}");
         nodes.cluster.run(SECOND);
-        TestingNodes.Node leader = nodes.awaitLeader();
+        TestingSimCluster.Node leader = nodes.awaitLeader();
         CompletableFuture<Void> settled = new CompletableFuture<>();
         nodes.cluster.loop(leader.name).execute(() -> leader.host.settle(() -> settled.complete(null)));
         nodes.cluster.run(SECOND);

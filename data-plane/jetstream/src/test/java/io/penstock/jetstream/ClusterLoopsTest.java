@@ -34,7 +34,8 @@ class ClusterLoopsTest {
     private void form(long seed, TestingMembers.NodeLimits limits) {
         cluster = new TestingMembers(seed, 3, 3, "", limits, ClusterSettings.MAX_GROUPS_LED).withSoloStreams();
         cluster.awaitGroups(9);
-        var _ = cluster.client.subscribe("answers", m -> answers.add(TestingNode.json(TestingNode.Message.of(m))));
+        var _ = cluster.client.subscribe(
+                "answers", m -> answers.add(TestingSimNode.json(TestingSimNode.Message.of(m))));
     }
 
     private void form(long seed) {
@@ -47,7 +48,7 @@ class ClusterLoopsTest {
     }
 
     private void send(String subject, String body) {
-        cluster.client.publish(subject, "answers", TestingNode.headers(), body.getBytes(StandardCharsets.UTF_8));
+        cluster.client.publish(subject, "answers", TestingSimNode.headers(), body.getBytes(StandardCharsets.UTF_8));
     }
 
     private List<Integer> awaitErrors(int count) {

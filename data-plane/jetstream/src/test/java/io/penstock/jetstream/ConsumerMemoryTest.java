@@ -17,7 +17,7 @@ class ConsumerMemoryTest {
     private static final String EXPLICIT = "\"ack_policy\":\"explicit\",\"max_ack_pending\":-1";
     private static final String REASON = "the account holds its share of the server's memory";
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
     private final TestingInternalClient other = new TestingInternalClient("B");
     private int created;
 
@@ -27,7 +27,7 @@ class ConsumerMemoryTest {
                 .memoryBudget(2 << 20)
                 .build();
         node.start();
-        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingSimNode.UNLIMITED);
         node.loop.runAll();
         node.createStream("S", "\"subjects\":[\"s\"]");
         node.createConsumer("S", "c", EXPLICIT);
@@ -56,17 +56,17 @@ class ConsumerMemoryTest {
         }
     }
 
-    private TestingNode.Inbox pull(String consumer, int batch) {
-        TestingNode.Inbox box = node.inbox();
+    private TestingSimNode.Inbox pull(String consumer, int batch) {
+        TestingSimNode.Inbox box = node.inbox();
         node.send("$JS.API.CONSUMER.MSG.NEXT.S." + consumer, box.subject, Integer.toString(batch));
         node.loop.runAll();
         return box;
     }
 
-    private List<TestingNode.Message> askAsOther(String subject, String body) {
-        List<TestingNode.Message> answers = new ArrayList<>();
+    private List<TestingSimNode.Message> askAsOther(String subject, String body) {
+        List<TestingSimNode.Message> answers = new ArrayList<>();
         String reply = "reply." + created++;
-        other.subscribe(reply, message -> answers.add(TestingNode.Message.of(message)));
+        other.subscribe(reply, message -> answers.add(TestingSimNode.Message.of(message)));
         other.publish(subject, reply, new byte[0], body.getBytes(StandardCharsets.UTF_8));
         node.loop.runAll();
         return answers;
@@ -109,7 +109,7 @@ class ConsumerMemoryTest {
         }
         fillWithConsumers();
 
-        TestingNode.Inbox box = pull("c", 100);
+        TestingSimNode.Inbox box = pull("c", 100);
         assertThat(box.messages).hasSize(16);
         assertThat(pull("c", 1).take().status()).startsWith("409").contains(REASON);
         assertThat(node.request(box.take().reply(), "+ACK").status()).isEmpty();

@@ -18,7 +18,7 @@ class ConsumerSlicesTest {
     private static final int MESSAGES = 60_000;
     private static final String EXPLICIT = "\"ack_policy\":\"explicit\",\"max_ack_pending\":-1";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private void createStream(String more) {
         node.createStream("S", "\"subjects\":[\"s.>\"]" + more);
@@ -48,8 +48,8 @@ class ConsumerSlicesTest {
         return turns[0];
     }
 
-    private TestingNode.Inbox ask(String subject, String body) {
-        TestingNode.Inbox box = node.inbox();
+    private TestingSimNode.Inbox ask(String subject, String body) {
+        TestingSimNode.Inbox box = node.inbox();
         node.send("$JS.API." + subject, box.subject, body);
         return box;
     }
@@ -64,7 +64,7 @@ class ConsumerSlicesTest {
         fill(MESSAGES);
         StreamMachine stream = node.stream("S").machine();
         String config = "{\"durable_name\":\"c\",\"deliver_policy\":\"last_per_subject\",\"filter_subject\":\"s.>\"}";
-        TestingNode.Inbox created = ask("CONSUMER.CREATE.S.c", "{\"stream_name\":\"S\",\"config\":" + config + "}");
+        TestingSimNode.Inbox created = ask("CONSUMER.CREATE.S.c", "{\"stream_name\":\"S\",\"config\":" + config + "}");
         long[] storedMeanwhile = {0};
 
         turnsUntil(() -> !created.messages.isEmpty(), () -> {
@@ -75,7 +75,7 @@ class ConsumerSlicesTest {
         });
 
         assertThat(storedMeanwhile[0]).isGreaterThan(10);
-        assertThat(TestingNode.json(created.take()).get("num_pending").asLong())
+        assertThat(TestingSimNode.json(created.take()).get("num_pending").asLong())
                 .isEqualTo(stream.store().state().messages());
         assertThat(node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "").subject()).isEqualTo("s.0.0");
     }
@@ -86,14 +86,14 @@ class ConsumerSlicesTest {
         node.createConsumer("S", "c", EXPLICIT + ",\"filter_subject\":\"s.0.*\"");
         fill(MESSAGES);
         StreamMachine stream = node.stream("S").machine();
-        TestingNode.Inbox shown = ask("CONSUMER.INFO.S.c", "");
+        TestingSimNode.Inbox shown = ask("CONSUMER.INFO.S.c", "");
         Random random = new Random(1);
 
         int turns = turnsUntil(
                 () -> !shown.messages.isEmpty(), () -> stream.remove(1 + random.nextInt(MESSAGES), null, false));
 
         assertThat(turns).isGreaterThan(MESSAGES / 4_000 - 2);
-        assertThat(TestingNode.json(shown.take()).get("num_pending").asLong())
+        assertThat(TestingSimNode.json(shown.take()).get("num_pending").asLong())
                 .isEqualTo(stream.store().pending(SubjectFilter.of("s.0.*"), 1, false))
                 .isLessThan(MESSAGES / 2);
     }
@@ -111,13 +111,14 @@ class ConsumerSlicesTest {
         }
         node.loop.runAll();
 
-        TestingNode.Inbox whole = ask("CONSUMER.INFO.S.whole", "");
+        TestingSimNode.Inbox whole = ask("CONSUMER.INFO.S.whole", "");
         assertThat(turnsUntil(() -> !whole.messages.isEmpty(), () -> {})).isLessThan(8);
-        assertThat(TestingNode.json(whole.take()).get("num_pending").asLong()).isEqualTo(MESSAGES);
+        assertThat(TestingSimNode.json(whole.take()).get("num_pending").asLong())
+                .isEqualTo(MESSAGES);
 
-        TestingNode.Inbox part = ask("CONSUMER.INFO.S.part", "");
+        TestingSimNode.Inbox part = ask("CONSUMER.INFO.S.part", "");
         assertThat(turnsUntil(() -> !part.messages.isEmpty(), () -> {})).isGreaterThan(MESSAGES / 4_000 - 2);
-        assertThat(TestingNode.json(part.take()).get("num_pending").asLong()).isEqualTo(MESSAGES / 2 - 5);
+        assertThat(TestingSimNode.json(part.take()).get("num_pending").asLong()).isEqualTo(MESSAGES / 2 - 5);
     }
 
     @Test
@@ -127,7 +128,7 @@ class ConsumerSlicesTest {
         fill(MESSAGES);
         node.publish("s.rare.1", "found");
         fill(10_000);
-        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":2,\"no_wait\":true}");
+        TestingSimNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":2,\"no_wait\":true}");
 
         int turns = turnsUntil(() -> box.messages.size() == 2, () -> {});
 
@@ -141,7 +142,7 @@ class ConsumerSlicesTest {
         createStream("");
         node.createConsumer("S", "c", EXPLICIT);
         fill(20_000);
-        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":40000}");
+        TestingSimNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":40000}");
         node.loop.runAll();
         assertThat(box.messages).hasSize(20_000);
 
@@ -184,14 +185,14 @@ class ConsumerSlicesTest {
         fill(10);
         node.stores.cold.addAll(List.of(1L, 6L));
         List<Integer> deliveredBeforeRead = new ArrayList<>();
-        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":11,\"no_wait\":true}");
+        TestingSimNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":11,\"no_wait\":true}");
         node.stores.prefetching = () -> deliveredBeforeRead.add(box.messages.size());
 
         node.loop.runAll();
 
         assertThat(deliveredBeforeRead).containsExactly(0, 5);
         assertThat(box.messages.subList(0, 10))
-                .extracting(TestingNode.Message::subject)
+                .extracting(TestingSimNode.Message::subject)
                 .startsWith("s.0.0", "s.1.1", "s.0.2", "s.1.3", "s.0.4", "s.1.5", "s.0.6");
         assertThat(box.messages.getLast().status()).startsWith("404");
     }

@@ -1,9 +1,9 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Consumers while a node of the cluster may run the previous release. */
 class ConsumerUpgradeTest {
-    private final TestingNodes nodes = new TestingNodes(1);
+    private final TestingSimCluster nodes = new TestingSimCluster(1);
 
     @BeforeEach
     void createStreams() {
@@ -70,7 +70,7 @@ class ConsumerUpgradeTest {
                 .execute(() -> stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), put, Waiter.NOBODY));
         nodes.publish("s.a", "1", "1");
         nodes.publish("s.a", "2", "2");
-        TestingNodes.Inbox inbox = nodes.pull("S", "c", "2");
+        TestingSimCluster.Inbox inbox = nodes.pull("S", "c", "2");
         List<Message> both = List.of(inbox.await(SECOND), inbox.await(SECOND));
         nodes.request(SECOND, both.getFirst().reply(), "+TERM");
         assertThat(stream.machine().consumer("c").deadLetters()).isNull();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CounterTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void counterStream() {
@@ -100,7 +100,7 @@ class CounterTest {
     @Test
     void republishesTheTotal() {
         node.create("R", "'subjects':['r'],'allow_msg_counter':true,'republish':{'src':'r','dest':'seen'}");
-        TestingNode.Inbox seen = node.inbox("seen");
+        TestingSimNode.Inbox seen = node.inbox("seen");
         add("r", "4");
         assertThat(seen.take().payload()).isEqualTo(json("{'val':'4'}"));
     }

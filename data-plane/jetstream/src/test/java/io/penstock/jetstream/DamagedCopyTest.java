@@ -1,11 +1,11 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Node;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damage that nobody has noticed yet does not spread with copies; where no replica is sound, all else goes on. */
 class DamagedCopyTest {
-    private final TestingNodes nodes = new TestingNodes(29);
+    private final TestingSimCluster nodes = new TestingSimCluster(29);
     private int published;
 
     @BeforeEach
@@ -123,7 +123,7 @@ class DamagedCopyTest {
     private void replace(String node) throws IOException {
         nodes.crash(node, false);
         TestingDisk disk = nodes.disks.get(node);
-        disk.rename(Path.of("/js", TestingNodes.GROUP), Path.of("/.lost"));
+        disk.rename(Path.of("/js", TestingSimCluster.GROUP), Path.of("/.lost"));
         publish(5);
         checkpoint();
         nodes.restart(node);
@@ -217,7 +217,7 @@ class DamagedCopyTest {
                                 .lost()
                                 .count())
                         .isEqualTo(1));
-        move(TestingNodes.OTHER);
+        move(TestingSimCluster.OTHER);
         assertThat(state().at("/lost/msgs")).hasToString("[17]");
     }
 
@@ -283,7 +283,7 @@ class DamagedCopyTest {
                 .maxAge(SECOND)
                 .duplicateWindow(SECOND)
                 .build();
-        nodes.assign("S", aging, TestingNodes.GROUP, "");
+        nodes.assign("S", aging, TestingSimCluster.GROUP, "");
         nodes.cluster.run(30 * SECOND);
         nodes.settle();
         assertThat(state().get("messages").asInt()).isZero();
@@ -320,7 +320,7 @@ class DamagedCopyTest {
     @Test
     void aStreamMovesWholeOnceAnotherReplicaLeads() {
         flip(nodes.awaitLeader().name, 17);
-        move(TestingNodes.OTHER);
+        move(TestingSimCluster.OTHER);
         assertThat(unreadable(nodes.stream("S").machine())).isEmpty();
         assertThat(counted(RepairCounts::lost)).isZero();
     }
@@ -334,7 +334,7 @@ class DamagedCopyTest {
         flip("n1", 17);
         flip("n1", 200);
         nodes.restart("n1");
-        move(TestingNodes.OTHER);
+        move(TestingSimCluster.OTHER);
         publish(1);
         assertThat(unreadable(nodes.stream("S").machine())).containsExactly(17L, 200L);
         assertThat(counted(RepairCounts::lost)).isEqualTo(2);

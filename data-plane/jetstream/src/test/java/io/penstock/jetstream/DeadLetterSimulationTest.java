@@ -1,11 +1,11 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
@@ -53,7 +53,7 @@ class DeadLetterSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final TestingFaults faults;
         private final Random random;
         private final boolean keyed;
@@ -90,7 +90,7 @@ class DeadLetterSimulationTest {
             this.changing = changing;
             ackAll = changing && seed % 3 == 0;
             togglesKey = changing && seed % 3 == 1;
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
             keyed = seed % 3 != 0;
@@ -104,7 +104,7 @@ class DeadLetterSimulationTest {
             faults.create("DEAD", "\"subjects\":[\"dead.*\"]," + small + (3 + random.nextInt(20)));
             faults.create("RETRY", "\"subjects\":[\"retry\"]," + small + (3 + random.nextInt(20)));
             configure(true, keyed, false);
-            nodes.move("DEAD", TestingNodes.OTHER);
+            nodes.move("DEAD", TestingSimCluster.OTHER);
             for (int step = 0; step < STEPS; step++) {
                 faults.beginStep();
                 try {
@@ -178,8 +178,8 @@ class DeadLetterSimulationTest {
                 case 24 -> faults.crash();
                 case 25, 26, 27 -> faults.restart();
                 case 28 -> faults.isolate();
-                case 29 -> nodes.cluster.disturb(TestingNodes.GROUP);
-                case 30 -> nodes.cluster.disturb(TestingNodes.OTHER);
+                case 29 -> nodes.cluster.disturb(TestingSimCluster.GROUP);
+                case 30 -> nodes.cluster.disturb(TestingSimCluster.OTHER);
                 case 31 -> faults.move(STREAMS.get(random.nextInt(STREAMS.size())));
                 case 32 -> faults.compare();
                 default -> faults.late();
@@ -194,7 +194,7 @@ class DeadLetterSimulationTest {
                 Message ack = nodes.request(SECOND, subject, value, "Nats-Msg-Id", value);
                 faults.bury();
                 if (ack != null && !ack.payload().isEmpty()) {
-                    assertThat(TestingNode.json(ack).get("error")).isNull();
+                    assertThat(TestingSimNode.json(ack).get("error")).isNull();
                     return;
                 }
                 if (tries == 5) {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.PublishRights;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.protocol.Subjects;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeadLetterTest {
     private static final String DEAD = deadLetters("dead.orders");
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final TestingWorker worker = new TestingWorker(node, "ORDERS", "c");
 
     private void orders(String retention, String more) {

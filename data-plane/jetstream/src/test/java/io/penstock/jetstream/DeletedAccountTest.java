@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** An account that is deleted, or loses JetStream, reserves nothing. Its messages stay until it is purged. */
 class DeletedAccountTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void delete() {
@@ -22,7 +22,7 @@ class DeletedAccountTest {
     @Test
     void itsReservationIsFreeUntilItComesBack() {
         assertThat(node.hosts.accounts().reserved(StorageType.FILE)).isZero();
-        node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
+        node.hosts.enable("A", node.client, TestingSimNode.UNLIMITED);
         assertThat(node.hosts.accounts().reserved(StorageType.FILE)).isEqualTo(900);
         assertThat(node.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(1);
     }

@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,14 +19,14 @@ class DeposedLeaderTest {
 
     /** Answers whether the deposed leader still led by its own account when another was there. */
     private interface Play {
-        boolean with(TestingNodes nodes);
+        boolean with(TestingSimCluster nodes);
     }
 
     private static void play(Play play) {
         int times = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
             try {
-                times += play.with(new TestingNodes(seed)) ? 1 : 0;
+                times += play.with(new TestingSimCluster(seed)) ? 1 : 0;
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
@@ -34,7 +34,7 @@ class DeposedLeaderTest {
         assertThat(times).as("seeds with two leaders").isPositive();
     }
 
-    private static Node cutOffLeader(TestingNodes nodes) {
+    private static Node cutOffLeader(TestingSimCluster nodes) {
         Node old = nodes.awaitLeader();
         nodes.cluster.isolate(old.name);
         nodes.router.isolate(old.name);
@@ -82,7 +82,7 @@ class DeposedLeaderTest {
             two &= old.engine.leading();
             nodes.cluster.run(SECOND);
             assertThat(box.messages).hasSize(1);
-            assertThat(TestingNode.json(box.messages.getFirst())
+            assertThat(TestingSimNode.json(box.messages.getFirst())
                             .at("/error/err_code")
                             .asInt())
                     .isEqualTo(10015);
@@ -98,7 +98,7 @@ class DeposedLeaderTest {
             nodes.publish("s.1", "one", "id1");
             Node old = cutOffLeader(nodes);
             Message ack = nodes.request(SECOND / 10, "s.2", "two", "Nats-Msg-Id", "id2");
-            boolean stored = ack != null && TestingNode.json(ack).get("error") == null;
+            boolean stored = ack != null && TestingSimNode.json(ack).get("error") == null;
             boolean two = stored && old.engine.leading();
             nodes.router.heal();
             Inbox box = nodes.inbox();
@@ -106,7 +106,7 @@ class DeposedLeaderTest {
             nodes.cluster.run(SECOND);
             if (stored) {
                 for (Message answer : box.messages) {
-                    JsonNode info = TestingNode.json(answer);
+                    JsonNode info = TestingSimNode.json(answer);
                     assertThat(info.at("/state/messages").asInt()).isEqualTo(2);
                 }
                 assertThat(box.messages).isNotEmpty();

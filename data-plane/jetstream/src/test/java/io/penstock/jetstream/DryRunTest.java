@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +25,12 @@ class DryRunTest {
         asking.publish(
                 "$JS.API.STREAM.CHECK_" + request,
                 TestingMessage.MANAGEMENT_INBOX,
-                TestingNode.headers(),
+                TestingSimNode.headers(),
                 body.getBytes(StandardCharsets.UTF_8));
         cluster.nodes.run(2 * SECOND);
         subscription.close();
         assertThat(answers).hasSize(1);
-        return TestingNode.json(answers.getFirst());
+        return TestingSimNode.json(answers.getFirst());
     }
 
     private static String stream(String name, int replicas, String more) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** Very many messages that expire together. In virtual time. */
 class ExpirySlicesTest {
     private static final long SECOND = 1_000_000_000L;
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private long messages() {
         return node.api("STREAM.INFO.S", "").at("/state/messages").asLong();

@@ -6,7 +6,7 @@ import static io.penstock.jetstream.TestingRegions.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.consumer.ConsumerState;

@@ -5,7 +5,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,8 +7,8 @@ import static io.penstock.jetstream.TestingRegions.description;
 import static io.penstock.jetstream.TestingRegions.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.Redirects;

@@ -2,10 +2,10 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.state.source.SkippedSequences;
@@ -33,7 +33,7 @@ class FailoverSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final TestingFaults faults;
         private final Random random;
 
@@ -43,7 +43,7 @@ class FailoverSimulationTest {
         private int jobs;
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
         }
@@ -73,7 +73,7 @@ class FailoverSimulationTest {
                 faults.bury();
             }
             calm();
-            TestingNodes.Inbox inbox = nodes.pull("MIRROR", "c", "100");
+            TestingSimCluster.Inbox inbox = nodes.pull("MIRROR", "c", "100");
             nodes.cluster.run(2 * SECOND);
             assertThat(inbox.messages).map(Message::payload).containsExactlyInAnyOrderElementsOf(left);
         }
@@ -81,7 +81,7 @@ class FailoverSimulationTest {
         private void publish() {
             String job = "j" + jobs++;
             Message answer = nodes.request(SECOND, "job", job);
-            if (answer != null && !answer.payload().isEmpty() && error(TestingNode.json(answer)) == 0) {
+            if (answer != null && !answer.payload().isEmpty() && error(TestingSimNode.json(answer)) == 0) {
                 open.add(job);
             }
         }
@@ -102,7 +102,8 @@ class FailoverSimulationTest {
                 case 4 -> faults.crash();
                 case 5, 6 -> faults.restart();
                 case 7 -> faults.isolate();
-                case 8 -> nodes.cluster.disturb(random.nextBoolean() ? TestingNodes.GROUP : TestingNodes.OTHER);
+                case 8 ->
+                    nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 9 -> faults.compare();
                 default -> faults.move(STREAMS.get(random.nextInt(STREAMS.size())));
             }

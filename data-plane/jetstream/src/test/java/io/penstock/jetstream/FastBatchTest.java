@@ -5,8 +5,8 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.config.BatchLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FastBatchTest {
     private static final String ALLOWED = "\"allow_batched\":true";
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     private static String reply(String id, long sequence, int operation) {
         return "i." + id + ".10.fail." + sequence + "." + operation + ".$FI";
@@ -31,7 +31,7 @@ class FastBatchTest {
         node.send(stream, reply(id, sequence, operation), "x");
         node.loop.runAll();
         inbox.close();
-        return TestingNode.json(inbox.take());
+        return TestingSimNode.json(inbox.take());
     }
 
     @Test
@@ -102,10 +102,10 @@ class FastBatchTest {
         cluster.create("S", 3, ALLOWED);
         String leader = cluster.info("S").at("/cluster/leader").asText();
         List<JsonNode> answers = new ArrayList<>();
-        cluster.client.subscribe("i.>", m -> answers.add(TestingNode.json(Message.of(m))));
+        cluster.client.subscribe("i.>", m -> answers.add(TestingSimNode.json(Message.of(m))));
         for (int i = 1; i <= 600; i++) {
             byte[] body = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
-            cluster.client.publish("S.a", reply("b", i, i == 1 ? 0 : 1), TestingNode.headers(), body);
+            cluster.client.publish("S.a", reply("b", i, i == 1 ? 0 : 1), TestingSimNode.headers(), body);
             cluster.nodes.run(i < 300 ? SECOND / 2_000 : SECOND / 20);
             if (i == 290 + seed && seed % 2 == 1) {
                 cluster.crash(leader, true);

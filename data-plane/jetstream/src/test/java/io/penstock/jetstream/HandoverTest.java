@@ -7,9 +7,9 @@ import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.config.Successor;
 import java.util.ArrayDeque;
 import java.util.HashMap;

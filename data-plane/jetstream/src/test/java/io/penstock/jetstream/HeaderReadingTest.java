@@ -20,7 +20,7 @@ class HeaderReadingTest {
     private static final String MARKERS =
             "\"subjects\":[\"s.>\"],\"max_msgs_per_subject\":1," + "\"subject_delete_marker_ttl\":3000000000";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @ParameterizedTest
     @ValueSource(
@@ -107,7 +107,7 @@ class HeaderReadingTest {
         // Answered as a duplicate and with an error: storing them now would move every later sequence.
         oldPublish("Nats-Msg-Id", "a ");
         oldPublish("Nats-Incr", "");
-        byte[] headers = TestingNode.headers("Nats-Expected-Last-Sequence", "x");
+        byte[] headers = TestingSimNode.headers("Nats-Expected-Last-Sequence", "x");
         ByteWriter batch = new ByteWriter(64).text("b").varint(1).latin("s.b").varint(headers.length);
         old(RecordType.PUBLISH_BATCH, batch.raw(headers, 0, headers.length).varint(0));
 
@@ -122,7 +122,7 @@ class HeaderReadingTest {
 
     @Test
     void usualHeadersStayInRecordsThatTheFirstReleaseReads() {
-        byte[] headers = TestingNode.headers(
+        byte[] headers = TestingSimNode.headers(
                 "Nats-Msg-Id", "Aufträge-1",
                 "Nats-Expected-Stream", "S",
                 "Nats-Expected-Last-Subject-Sequence", "12",
@@ -139,7 +139,7 @@ class HeaderReadingTest {
     @Test
     void aFastBatchKeepsItsRecordTypeWhateverItsHeaders() {
         ByteWriter batch = FastBatchRecord.begin(1, false, 1, 256);
-        BatchRecord.add(batch, "s.a", TestingNode.headers("Nats-Expected-Last-Sequence", "x"), new byte[0], 0, 0);
+        BatchRecord.add(batch, "s.a", TestingSimNode.headers("Nats-Expected-Last-Sequence", "x"), new byte[0], 0, 0);
         assertThat(RecordType.of(batch.array()[0])).isEqualTo(RecordType.PUBLISH_FAST);
     }
 
@@ -185,7 +185,7 @@ class HeaderReadingTest {
 
     /** Writes a record as the first release did for any headers. */
     private void oldPublish(String... pairs) {
-        byte[] headers = TestingNode.headers(pairs);
+        byte[] headers = TestingSimNode.headers(pairs);
         old(
                 RecordType.PUBLISH,
                 new ByteWriter(64).latin("s.a").varint(headers.length).raw(headers, 0, headers.length));

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.hold.HoldTable;
 import io.penstock.broker.internal.HoldAck.Stage;
 import io.penstock.broker.internal.HoldMark;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's side of held messages. The test plays the worker's node. */
 class HeldMessagesTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final TestingWorker worker = new TestingWorker(node, "S", "c");
 
     @BeforeEach
@@ -178,14 +178,14 @@ class HeldMessagesTest {
         assertThat(node.payloads("DEAD")).containsExactly("1");
     }
 
-    private TestingNode.Inbox pushWithoutGroup() {
+    private TestingSimNode.Inbox pushWithoutGroup() {
         worker.put(Stored.json("'deliver_subject':'to','metadata':{'penstock.hold':'10s'}"));
         return node.inbox("to");
     }
 
     @Test
     void withoutAGroupOnlyTheLastSubscribersCloseReturnsAJob() {
-        TestingNode.Inbox subscriber = pushWithoutGroup();
+        TestingSimNode.Inbox subscriber = pushWithoutGroup();
         Message job = subscriber.take();
         crashWith(List.of(job));
         node.loop.advance(5 * SECOND);
@@ -197,7 +197,7 @@ class HeldMessagesTest {
 
     @Test
     void anOnlookersBoundDoesNotEndTheHoldThatTheWorkerRenewed() {
-        TestingNode.Inbox subscriber = pushWithoutGroup();
+        TestingSimNode.Inbox subscriber = pushWithoutGroup();
         Message job = subscriber.take();
         node.loop.advance(8 * SECOND);
         worker.answer("+WPI", job);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** A stream that is on its way out of a backup. */
 class HiddenStreamTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private void begin() {
         StreamConfig config =

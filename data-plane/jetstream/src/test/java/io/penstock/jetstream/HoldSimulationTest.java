@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.hold.HoldTable;
 import io.penstock.broker.internal.HoldMark;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +36,7 @@ class HoldSimulationTest {
     private record Job(HoldTable worker, String ackSubject, long doneAt) {}
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final TestingFaults faults;
         private final Random random;
         private final List<HoldTable> workers = new ArrayList<>(List.of(new HoldTable(), new HoldTable()));
@@ -44,7 +44,7 @@ class HoldSimulationTest {
         private final Set<String> done = new HashSet<>();
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
         }
@@ -92,7 +92,7 @@ class HoldSimulationTest {
         }
 
         private void work() {
-            TestingNodes.Inbox box = nodes.pull("S", "c", "{\"batch\":2,\"expires\":" + STEP / 2 + "}");
+            TestingSimCluster.Inbox box = nodes.pull("S", "c", "{\"batch\":2,\"expires\":" + STEP / 2 + "}");
             nodes.cluster.run(STEP);
             box.close();
             box.messages.stream().filter(message -> message.reply() != null).forEach(this::begin);

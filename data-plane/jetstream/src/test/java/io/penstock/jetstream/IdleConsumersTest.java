@@ -12,7 +12,7 @@ class IdleConsumersTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String EXPLICIT = "\"ack_policy\":\"explicit\"";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void createStream() {
@@ -23,7 +23,7 @@ class IdleConsumersTest {
         return node.stream("S").ledConsumers().active();
     }
 
-    private TestingNode.Message next(String consumer) {
+    private TestingSimNode.Message next(String consumer) {
         return node.request("$JS.API.CONSUMER.MSG.NEXT.S." + consumer, "{\"no_wait\":true}");
     }
 
@@ -59,7 +59,7 @@ class IdleConsumersTest {
     void aConsumerIsActiveUntilItsMessagesAreAcknowledgedAndGoesOnWhereItWas() {
         node.createConsumer("S", "c", EXPLICIT + ",\"ack_wait\":" + 600 * SECOND);
         node.publish("s.1", "one");
-        TestingNode.Message first = next("c");
+        TestingSimNode.Message first = next("c");
         node.loop.advance(60 * SECOND);
         assertThat(active()).isEqualTo(1);
 
@@ -109,8 +109,8 @@ class IdleConsumersTest {
             node.publish("s.1", payload);
             assertThat(active()).isZero();
 
-            TestingNode.Inbox out = node.inbox("out");
-            assertThat(out.messages).extracting(TestingNode.Message::payload).containsExactly(payload);
+            TestingSimNode.Inbox out = node.inbox("out");
+            assertThat(out.messages).extracting(TestingSimNode.Message::payload).containsExactly(payload);
             out.close();
             node.loop.advance(11 * SECOND);
         }
@@ -147,7 +147,7 @@ class IdleConsumersTest {
     @Test
     void manyActiveConsumersHearOfTheirOwnMessages() {
         createMany(40);
-        TestingNode.Inbox box = node.inbox();
+        TestingSimNode.Inbox box = node.inbox();
         for (int i = 0; i < 40; i++) {
             node.send("$JS.API.CONSUMER.MSG.NEXT.S.c%04d".formatted(i), box.subject, "1");
         }
@@ -157,7 +157,7 @@ class IdleConsumersTest {
         node.api("STREAM.MSG.DELETE.S", "{\"seq\":1}");
         node.api("STREAM.MSG.DELETE.S", "{\"seq\":2}");
 
-        assertThat(box.messages).extracting(TestingNode.Message::payload).containsExactly("first");
+        assertThat(box.messages).extracting(TestingSimNode.Message::payload).containsExactly("first");
         assertThat(info("c0007").get("num_pending").asInt()).isEqualTo(1);
         assertThat(info("c0007").get("num_ack_pending").asInt()).isZero();
     }

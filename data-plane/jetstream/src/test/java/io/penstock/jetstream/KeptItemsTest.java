@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.aside.KeptRegistry;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.ArchivePolicy;
@@ -79,7 +79,7 @@ class KeptItemsTest {
     }
 
     private static JsonNode ask(TestingServer server, String action, String body) throws InterruptedException {
-        return TestingNode.json(TestingServer.next(server.sendAsSystem("META.STORE." + action, body)));
+        return TestingSimNode.json(TestingServer.next(server.sendAsSystem("META.STORE." + action, body)));
     }
 
     private static JsonNode items(TestingServer server) throws InterruptedException {

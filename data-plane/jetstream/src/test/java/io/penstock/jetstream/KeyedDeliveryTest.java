@@ -5,8 +5,8 @@ import static io.penstock.jetstream.TestingWorker.payloads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.consumer.ack.KeyOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class KeyedDeliveryTest {
     private static final String KEYED = "\"metadata\":{\"penstock.key_token\":\" 2 \"}";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final TestingWorker worker = new TestingWorker(node, "S", "c");
 
     @BeforeEach

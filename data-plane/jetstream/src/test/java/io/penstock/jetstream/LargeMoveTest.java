@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.OTHER;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.OTHER;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.group.PeerQuestion;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LargeMoveTest {
     private static final String FILLER = "x".repeat(20_000);
 
-    private final TestingNodes nodes = new TestingNodes(11);
+    private final TestingSimCluster nodes = new TestingSimCluster(11);
     private int pages;
     private int sent;
 

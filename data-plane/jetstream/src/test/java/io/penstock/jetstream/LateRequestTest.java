@@ -1,6 +1,6 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.api.JsApi;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every node hears a request; one that hears it late, once it took over, must not do again what is done. */
 class LateRequestTest {
-    private final TestingNodes nodes = new TestingNodes(3);
+    private final TestingSimCluster nodes = new TestingSimCluster(3);
 
     @Test
     void whoLeadsOnlySinceARequestWasHeardLeavesItAlone() {

@@ -1,17 +1,17 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.Test;
 
 /** What clients meet when the leader of their streams changes. */
 class LeaderChangeTest {
-    private final TestingNodes nodes = new TestingNodes(7);
+    private final TestingSimCluster nodes = new TestingSimCluster(7);
 
     private void publish(int from, int to) {
         for (int i = from; i < to; i++) {

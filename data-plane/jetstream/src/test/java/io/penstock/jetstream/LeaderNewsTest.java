@@ -4,7 +4,7 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.PeerViews;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ class LeaderNewsTest {
                 .values()
                 .forEach(m -> cluster.nodes
                         .loop(m.name)
-                        .execute(() -> m.host.hosts().enable("B", stranger.client(m.name), TestingNode.UNLIMITED)));
+                        .execute(() -> m.host.hosts().enable("B", stranger.client(m.name), TestingSimNode.UNLIMITED)));
         cluster.create("S", 3, "");
         cluster.api(
                 "CONSUMER.CREATE.S.c",
@@ -71,7 +71,8 @@ class LeaderNewsTest {
         cluster.nodes.runUntil(() -> !leader().isEmpty() && !leader().equals(before), 30 * SECOND);
         String now = leader();
 
-        JsonNode told = TestingNode.json(about(heard, "STREAM.LEADER_ELECTED.S").getLast());
+        JsonNode told =
+                TestingSimNode.json(about(heard, "STREAM.LEADER_ELECTED.S").getLast());
         assertThat(names(told)).containsExactly("type", "id", "timestamp", "stream", "leader", "replicas");
         assertThat(told.get("type").asText()).isEqualTo(TYPE + "stream_leader_elected");
         assertThat(told.get("id").asText()).hasSize(22);
@@ -86,7 +87,7 @@ class LeaderNewsTest {
                     .isEqualTo(PeerViews.shortName(r.get("name").asText()));
         });
         JsonNode consumer =
-                TestingNode.json(about(heard, "CONSUMER.LEADER_ELECTED.S.c").getLast());
+                TestingSimNode.json(about(heard, "CONSUMER.LEADER_ELECTED.S.c").getLast());
         assertThat(names(consumer))
                 .containsExactly("type", "id", "timestamp", "stream", "consumer", "leader", "replicas");
         assertThat(consumer.get("type").asText()).isEqualTo(TYPE + "consumer_leader_elected");
@@ -97,8 +98,8 @@ class LeaderNewsTest {
 
     @Test
     void aStreamWithOneReplicaElectsNobody() {
-        TestingNode alone = new TestingNode().start();
-        TestingNode.Inbox told = alone.inbox(ADVISORY + "STREAM.>");
+        TestingSimNode alone = new TestingSimNode().start();
+        TestingSimNode.Inbox told = alone.inbox(ADVISORY + "STREAM.>");
         alone.createStream("R", "\"subjects\":[\"r\"]");
         assertThat(told.messages).extracting(Message::subject).containsExactly(ADVISORY + "STREAM.CREATED.R");
     }
@@ -120,14 +121,14 @@ class LeaderNewsTest {
         cluster.nodes.run(20 * SECOND);
         assertThat(about(heard, "STREAM.QUORUM_LOST.S")).hasSize(2);
 
-        JsonNode told = TestingNode.json(about(heard, "STREAM.QUORUM_LOST.S").getFirst());
+        JsonNode told = TestingSimNode.json(about(heard, "STREAM.QUORUM_LOST.S").getFirst());
         assertThat(names(told)).containsExactly("type", "id", "timestamp", "stream", "replicas");
         assertThat(told.get("type").asText()).isEqualTo(TYPE + "stream_quorum_lost");
         told.get("replicas")
                 .forEach(r -> assertThat(r.path("offline").asBoolean())
                         .isEqualTo(!r.get("name").asText().equals(left)));
         JsonNode consumer =
-                TestingNode.json(about(heard, "CONSUMER.QUORUM_LOST.S.c").getFirst());
+                TestingSimNode.json(about(heard, "CONSUMER.QUORUM_LOST.S.c").getFirst());
         assertThat(names(consumer)).containsExactly("type", "id", "timestamp", "stream", "consumer", "replicas");
         assertThat(strangers).isEmpty();
 
@@ -162,7 +163,8 @@ class LeaderNewsTest {
         cluster.system("META.LEADER.STEPDOWN", "");
         cluster.nodes.runUntil(
                 () -> cluster.metaLeader() != null && !cluster.metaLeader().name.equals(before), 60 * SECOND);
-        JsonNode told = TestingNode.json(about(system, "DOMAIN.LEADER_ELECTED").getLast());
+        JsonNode told =
+                TestingSimNode.json(about(system, "DOMAIN.LEADER_ELECTED").getLast());
         assertThat(names(told)).containsExactly("type", "id", "timestamp", "leader", "replicas", "cluster");
         assertThat(told.get("type").asText()).isEqualTo(TYPE + "domain_leader_elected");
         assertThat(told.get("leader").asText()).isEqualTo(PeerViews.shortName(cluster.metaLeader().name));

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LedgerTest {
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     @Test
     void freedBytesMakeRoomAgain() {

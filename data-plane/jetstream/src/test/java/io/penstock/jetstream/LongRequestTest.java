@@ -4,8 +4,8 @@ import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.StreamMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ class LongRequestTest {
     private static final int MESSAGES = 20_000;
     private static final long SECOND = 1_000_000_000L;
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private void fill(String config) {
         node.createStream("S", "\"subjects\":[\"s.>\"],\"allow_direct\":true," + config);
@@ -87,7 +87,7 @@ class LongRequestTest {
             }
         });
         node.loop.runAll();
-        assertThat(TestingNode.json(inbox.take()).get("purged").asInt()).isEqualTo(10_000);
+        assertThat(TestingSimNode.json(inbox.take()).get("purged").asInt()).isEqualTo(10_000);
         assertThat(held()).isEqualTo(10_001);
         assertThat(seen).hasSizeGreaterThan(5);
         for (int i = 1; i < seen.size(); i++) {

@@ -3,8 +3,8 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.storage.disk.TestingDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LoopsTest {
     private static final List<String> STREAMS = List.of("S1", "S2", "S3");
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     private void createStreams() {
         node.start();
@@ -61,10 +61,10 @@ class LoopsTest {
 
         node.logOf("S3").release();
         node.loop.runAll();
-        JsonNode streams = TestingNode.json(list.take()).get("streams");
+        JsonNode streams = TestingSimNode.json(list.take()).get("streams");
         assertThat(streams).extracting(s -> s.at("/config/name").asText()).containsExactlyElementsOf(STREAMS);
         assertThat(streams).extracting(s -> s.at("/state/messages").asInt()).containsOnly(1);
-        assertThat(TestingNode.json(info.take()).get("storage").asLong())
+        assertThat(TestingSimNode.json(info.take()).get("storage").asLong())
                 .isEqualTo(3 * streams.at("/0/state/bytes").asLong());
     }
 
@@ -81,7 +81,7 @@ class LoopsTest {
         node.send("$JS.API.STREAM.PURGE.S", replies.subject, "");
         node.loop.runAll();
         assertThat(replies.messages)
-                .extracting(m -> TestingNode.json(m).at("/error/err_code").asInt())
+                .extracting(m -> TestingSimNode.json(m).at("/error/err_code").asInt())
                 .containsExactly(0, 0, 0, 10059);
     }
 
@@ -89,7 +89,7 @@ class LoopsTest {
     void aLogThatWaitsForOneAccountHoldsUpNoRequestOfAnother() {
         createStreams();
         TestingInternalClient other = new TestingInternalClient("B");
-        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingSimNode.UNLIMITED);
         List<Message> replies = new ArrayList<>();
         other.subscribe("reply", m -> replies.add(Message.of(m)));
         node.loop.runAll();
@@ -131,12 +131,12 @@ class LoopsTest {
 
     @Test
     void oneOfANodesSoloLogsTakesAStreamAndKeepsItOverARestart() {
-        TestingNodes nodes = new TestingNodes(5);
+        TestingSimCluster nodes = new TestingSimCluster(5);
         for (String name : STREAMS) {
             nodes.create(name, "\"subjects\":[\"" + name + "\"]");
             nodes.publish(name, "x", "first");
             nodes.move(name, "solo:n1");
-            nodes.cluster.runUntil(() -> !nodes.moving(name), 60 * TestingNodes.SECOND);
+            nodes.cluster.runUntil(() -> !nodes.moving(name), 60 * TestingSimCluster.SECOND);
         }
         nodes.crash("n1", true);
         nodes.restart("n1");

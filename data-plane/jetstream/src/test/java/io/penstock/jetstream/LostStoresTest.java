@@ -75,7 +75,7 @@ class LostStoresTest {
     }
 
     private JsonNode recover(String body) {
-        return TestingNode.json(cluster.request(cluster.system, 30 * SECOND, "$JS.API.META.RECOVER", body));
+        return TestingSimNode.json(cluster.request(cluster.system, 30 * SECOND, "$JS.API.META.RECOVER", body));
     }
 
     @ParameterizedTest

@@ -17,7 +17,7 @@ class ManagedFieldsTest {
             + "'penstock.key_token':'2','penstock.dead_letter_subject':'dead'}";
     private static final String CREATE = "CONSUMER.CREATE.S.c";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void createStreams() {
@@ -95,7 +95,7 @@ class ManagedFieldsTest {
     @Test
     void aDeclarationDoesNotUndoAChangeThatIsOnItsWay() {
         put("'ack_wait':9");
-        TestingNode.Inbox answers = node.inbox();
+        TestingSimNode.Inbox answers = node.inbox();
         node.send(
                 "$JS.API." + CREATE,
                 answers.subject,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageScanTest {
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final List<byte[]> replies = new ArrayList<>();
 
     private record Reply(long next, long examined, long counted, List<Long> sequences) {}

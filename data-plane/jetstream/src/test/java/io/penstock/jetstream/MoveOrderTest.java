@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.GROUP;
-import static io.penstock.jetstream.TestingNodes.OTHER;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.GROUP;
+import static io.penstock.jetstream.TestingSimCluster.OTHER;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.storage.StreamStore;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One connection to n2 pipelines publishes while a stream leaves n1, which hears late that the move has ended. */
 class MoveOrderTest {
-    private TestingNodes nodes;
+    private TestingSimCluster nodes;
     private Inbox acks;
     private int sent;
     private boolean withReply = true;
@@ -29,7 +29,7 @@ class MoveOrderTest {
     private boolean identical;
 
     private void start(String region) {
-        nodes = new TestingNodes(11, region);
+        nodes = new TestingSimCluster(11, region);
         nodes.moveLeader("n1");
         nodes.moveOther("n2");
         nodes.create("S", "\"subjects\":[\"s.>\"],\"no_ack\":" + noAck);
@@ -71,7 +71,7 @@ class MoveOrderTest {
     private void assertStoredInOrderAfter(long nanos) {
         nodes.cluster.run(nanos);
         List<String> sequences = acks.messages.stream()
-                .map(ack -> ack.subject() + "=" + TestingNode.json(ack).path("seq"))
+                .map(ack -> ack.subject() + "=" + TestingSimNode.json(ack).path("seq"))
                 .toList();
         assertThat(sequences)
                 .isEqualTo(IntStream.rangeClosed(1, sent)
@@ -151,7 +151,7 @@ class MoveOrderTest {
     private void assertSomeFailAndTheRestIsInOrder() {
         nodes.cluster.run(8 * SECOND);
         List<Integer> stored = acks.messages.stream()
-                .filter(ack -> TestingNode.json(ack).has("seq"))
+                .filter(ack -> TestingSimNode.json(ack).has("seq"))
                 .map(ack -> Integer.valueOf(ack.subject().substring("acks.".length())))
                 .toList();
         assertThat(stored).isSorted().doesNotHaveDuplicates().endsWith(sent).hasSizeLessThan(sent);

@@ -1,13 +1,13 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.GROUP;
-import static io.penstock.jetstream.TestingNodes.OTHER;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.GROUP;
+import static io.penstock.jetstream.TestingSimCluster.OTHER;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.protocol.SubjectFilter;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Streams on their way from one group to another. */
 class MoveTest {
-    private final TestingNodes nodes = new TestingNodes(11);
+    private final TestingSimCluster nodes = new TestingSimCluster(11);
 
     private void publish(int from, int to) {
         for (int i = from; i < to; i++) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Delivery, wills and expiries at the session port, on one node in virtual time. */
 class MqttLeaderTest {
-    private final TestingNode node = start();
+    private final TestingSimNode node = start();
     private long maxConnections = -1;
     private final NodeSessions port = new NodeSessions(node.hosts, () -> MqttOptions.plain("", 0), _ -> maxConnections);
     private final Client sender = connect("sender", 1);
@@ -103,8 +103,8 @@ class MqttLeaderTest {
     }
 
     /** With this budget, sessions may take 48 MiB and the whole state of the queue 56 MiB. */
-    private static TestingNode start() {
-        TestingNode node = new TestingNode();
+    private static TestingSimNode start() {
+        TestingSimNode node = new TestingSimNode();
         node.options = node.options.toBuilder().memoryBudget(256 << 20).build();
         return node.start();
     }
@@ -124,7 +124,7 @@ class MqttLeaderTest {
     }
 
     private static MqttMessage message(String subject, String payload, int qos) {
-        return new MqttMessage(subject, TestingNode.headers(MqttHeaders.QOS, "" + qos), payload.getBytes(UTF_8));
+        return new MqttMessage(subject, TestingSimNode.headers(MqttHeaders.QOS, "" + qos), payload.getBytes(UTF_8));
     }
 
     private void publish(String subject, int qos, String... payloads) {
@@ -326,7 +326,7 @@ class MqttLeaderTest {
         node.loop.advance(14 * SECOND);
         assertThat(live.messages).isEmpty();
         node.loop.advance(2 * SECOND);
-        assertThat(live.messages.stream().map(TestingNode.Message::payload))
+        assertThat(live.messages.stream().map(TestingSimNode.Message::payload))
                 .hasSize(300)
                 .doesNotHaveDuplicates();
         assertThat(survivor.ended).isNull();
@@ -385,7 +385,7 @@ class MqttLeaderTest {
                 .endsWith("$MQTT.send.a.b");
         node.send("$MQTT.send.a/b", null, "");
         TestingInternalClient other = new TestingInternalClient("B");
-        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingSimNode.UNLIMITED);
         node.loop.runAll();
         other.publish("$MQTT.send.a", null, Headers.NONE, Headers.NONE);
         node.loop.advance(2 * SECOND);

@@ -152,12 +152,12 @@ class MqttLinkTest {
     void theStreamsGainReplicasWhenThePlanAllowsMore() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
         cluster.awaitGroups(3);
-        cluster.limit(new JetStreamLimits(0, 0, 0, 0, -1, -1, -1, false, Map.of("R2", TestingNode.UNLIMITED)));
+        cluster.limit(new JetStreamLimits(0, 0, 0, 0, -1, -1, -1, false, Map.of("R2", TestingSimNode.UNLIMITED)));
         TestingAttachment first = connect(cluster, "n1", "a");
         first.subscribe("t");
         assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(2);
 
-        cluster.limit(TestingNode.UNLIMITED);
+        cluster.limit(TestingSimNode.UNLIMITED);
         connect(cluster, "n2", "b").session.publish(message("t", "x"), 1, 1, _ -> {});
         cluster.nodes.run(20 * SECOND);
 
@@ -170,7 +170,7 @@ class MqttLinkTest {
     @Test
     void allRegionsUseTheStreamsOfTheHomeRegion() {
         TestingRegions regions = new TestingRegions("east", "west");
-        regions.limit(TestingNode.UNLIMITED.withRegions(new OpenRegions(List.of("west", "east"), false)));
+        regions.limit(TestingSimNode.UNLIMITED.withRegions(new OpenRegions(List.of("west", "east"), false)));
         regions.get(1).a.stream("S", "'subjects':['s.>']");
         TestingAttachment east = new TestingAttachment(regions.get(0).hosts, regions::run, "e");
         TestingAttachment west = new TestingAttachment(regions.get(1).hosts, regions::run, "w");
@@ -206,16 +206,16 @@ class MqttLinkTest {
             south.client.publish(
                     "$JS." + request + MqttStreams.QUEUE,
                     TestingMessage.MANAGEMENT_INBOX,
-                    TestingNode.headers(),
+                    TestingSimNode.headers(),
                     new byte[0]);
             regions.run(TestingRegions.SECOND);
         }
 
         assertThat(answers)
-                .extracting(
-                        answer -> TestingNode.json(answer).at("/error/err_code").asInt())
+                .extracting(answer ->
+                        TestingSimNode.json(answer).at("/error/err_code").asInt())
                 .containsExactly(0, 0, 0, 10059);
-        var info = TestingNode.json(answers.getFirst());
+        var info = TestingSimNode.json(answers.getFirst());
         assertThat(info.at("/cluster/name").asText()).isEqualTo("east");
         assertThat(info.at("/conflicts/0/region").asText()).isEqualTo("west");
     }

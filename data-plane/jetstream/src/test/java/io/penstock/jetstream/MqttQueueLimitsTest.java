@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MqttQueueLimitsTest {
     private static final String KILOBYTE = "x".repeat(1_000);
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
     private TestingAttachment publisher;
 
     enum Limit {

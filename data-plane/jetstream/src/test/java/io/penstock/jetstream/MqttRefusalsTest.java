@@ -42,7 +42,7 @@ class MqttRefusalsTest {
         private static final long STORAGE_BYTES = 1_600_000;
         private static final long MAX_BYTES = STORAGE_BYTES / 16;
 
-        private final TestingNode node = new TestingNode().start();
+        private final TestingSimNode node = new TestingSimNode().start();
         private final TestingAttachment device = new TestingAttachment(node.hosts, node.loop::advance, "device");
 
         private void joinTheService() {

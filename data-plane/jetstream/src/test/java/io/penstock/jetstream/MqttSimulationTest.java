@@ -2,7 +2,7 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static io.penstock.protocol.mqtt.MqttStreams.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,10 +30,10 @@ class MqttSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final Random random;
         private final TestingFaults faults;
-        private final Map<TestingNodes.Node, MqttSessions> ports = new HashMap<>();
+        private final Map<TestingSimCluster.Node, MqttSessions> ports = new HashMap<>();
         private final List<TestingDevice> readers =
                 List.of(new TestingDevice("a", "t/#"), new TestingDevice("b", "t/+", "t/a"));
         private final List<TestingDevice> workers =
@@ -44,7 +44,7 @@ class MqttSimulationTest {
         private final List<String> owed = new ArrayList<>();
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             random = nodes.cluster.random();
             faults = new TestingFaults(nodes);
             devices.addAll(workers);
@@ -80,7 +80,8 @@ class MqttSimulationTest {
                 case 2 -> faults.crash();
                 case 3, 4, 5, 6 -> faults.restart();
                 case 7 -> faults.isolate();
-                case 8 -> nodes.cluster.disturb(random.nextBoolean() ? TestingNodes.GROUP : TestingNodes.OTHER);
+                case 8 ->
+                    nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 9 -> faults.move(QUEUE);
                 case 10 -> faults.late();
                 case 11, 12 -> connect(device);
@@ -97,7 +98,7 @@ class MqttSimulationTest {
         }
 
         private void connect(TestingDevice device) {
-            TestingNodes.Node node = List.copyOf(nodes.nodes.values()).get(random.nextInt(nodes.nodes.size()));
+            TestingSimCluster.Node node = List.copyOf(nodes.nodes.values()).get(random.nextInt(nodes.nodes.size()));
             device.connect(ports.computeIfAbsent(
                     node, _ -> new NodeSessions(node.hosts, () -> MqttOptions.plain("", 0), _ -> -1)));
         }
@@ -110,8 +111,8 @@ class MqttSimulationTest {
         }
 
         private void command(String payload) {
-            TestingNode.Message ack = nodes.request(SECOND / 10, "$MQTT.send.t.all", payload);
-            if (ack != null && !ack.payload().isEmpty() && error(TestingNode.json(ack)) == 0) {
+            TestingSimNode.Message ack = nodes.request(SECOND / 10, "$MQTT.send.t.all", payload);
+            if (ack != null && !ack.payload().isEmpty() && error(TestingSimNode.json(ack)) == 0) {
                 owed.add(payload);
             }
         }

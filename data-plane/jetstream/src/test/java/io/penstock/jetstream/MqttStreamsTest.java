@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The two MQTT streams on one node: who sees them, what they count for, and retained messages. */
 class MqttStreamsTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private TestingAttachment connect(String clientId) {
         return new TestingAttachment(node.hosts, node.loop::advance, clientId);
@@ -36,7 +36,7 @@ class MqttStreamsTest {
         node.send("$JS.API.STREAM." + verb + "." + MqttStreams.QUEUE, inbox.subject, body.replace('\'', '"'));
         node.loop.advance(SECOND);
         inbox.close();
-        return TestingNode.json(inbox.take());
+        return TestingSimNode.json(inbox.take());
     }
 
     private void limitToOneStreamAnd(long bytes) {
@@ -103,7 +103,7 @@ class MqttStreamsTest {
 
     @Test
     void theQueueLeavesHalfOfASmallNode() {
-        TestingNode small = new TestingNode();
+        TestingSimNode small = new TestingSimNode();
         small.options = JetStreamOptions.builder(Path.of("unused"), "n1")
                 .maxStorage(1_000_000)
                 .build();
@@ -161,7 +161,7 @@ class MqttStreamsTest {
     @Test
     void retainedMessagesAreReplacedDeletedAndExpireInOrder() {
         TestingAttachment device = connect("a");
-        byte[] expiry = TestingNode.headers(MqttHeaders.EXPIRES, Long.toString(node.loop.now() / 1_000_000 + 5_000));
+        byte[] expiry = TestingSimNode.headers(MqttHeaders.EXPIRES, Long.toString(node.loop.now() / 1_000_000 + 5_000));
         List.of(
                         message("t.a", "1"),
                         message("t.b", "1"),

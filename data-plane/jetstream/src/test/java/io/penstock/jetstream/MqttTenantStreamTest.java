@@ -143,7 +143,7 @@ class MqttTenantStreamTest {
         private final TestingAttachment device;
 
         InRegions() {
-            regions.limit(TestingNode.UNLIMITED.withRegions(new OpenRegions(List.of("east", "west"), false)));
+            regions.limit(TestingSimNode.UNLIMITED.withRegions(new OpenRegions(List.of("east", "west"), false)));
             device = connect(null);
         }
 
@@ -225,7 +225,7 @@ class MqttTenantStreamTest {
 
         @Test
         void aStartingNodeWaitsToDiscoverARegionThatTheClaimsName() {
-            regions.limit(TestingNode.UNLIMITED.withRegions(new OpenRegions(List.of("east", "south"), false)));
+            regions.limit(TestingSimNode.UNLIMITED.withRegions(new OpenRegions(List.of("east", "south"), false)));
             east.restart();
             List<Object> results = new ArrayList<>();
             connect(null).session.publish(message("t", "x"), 1, 1, results::add);
@@ -235,7 +235,7 @@ class MqttTenantStreamTest {
 
         @Test
         void withoutNamedRegionsThoseWithStreamsMustAnswer() {
-            regions.limit(TestingNode.UNLIMITED);
+            regions.limit(TestingSimNode.UNLIMITED);
             west.a.stream("OLD", "");
             regions.run(5 * SECOND);
             regions.gateways.silent.add("west");
@@ -249,7 +249,7 @@ class MqttTenantStreamTest {
         void anUnrelatedRegionIsNotNeeded() {
             regions.cut(regions.get(2));
             assertThat(publish(device, "t")).isEqualTo(Outcome.ACKNOWLEDGES);
-            regions.limit(TestingNode.UNLIMITED);
+            regions.limit(TestingSimNode.UNLIMITED);
             assertThat(publish(device, "t")).isEqualTo(Outcome.ACKNOWLEDGES);
         }
 
@@ -288,12 +288,12 @@ class MqttTenantStreamTest {
             create();
             regions.run(SECOND);
             regions.cut(west);
-            List<TestingNode.Message> last = List.of();
+            List<TestingSimNode.Message> last = List.of();
             for (int i = 0; i < 19; i++) {
                 last = east.a.send("$MQTT.send.s.a", "x".repeat(1_000_000), "Nats-Msg-Id", "same");
                 regions.run(SECOND / 100);
             }
-            assertThat(TestingNode.json(last.getFirst()).at("/error/code").asInt())
+            assertThat(TestingSimNode.json(last.getFirst()).at("/error/code").asInt())
                     .isEqualTo(429);
             regions.run(5 * SECOND);
             assertThat(Answers.error(send("t"))).isZero();

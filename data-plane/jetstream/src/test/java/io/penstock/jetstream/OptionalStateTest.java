@@ -1,6 +1,6 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static io.penstock.jetstream.state.TestingStates.assertRecorded;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,7 +63,7 @@ class OptionalStateTest {
                 .isEqualTo(kind.survives(transfer) ? sent : null);
     }
 
-    private static StreamMachine replica(TestingNodes.Node node, int group, StateKind kind) {
+    private static StreamMachine replica(TestingSimCluster.Node node, int group, StateKind kind) {
         return node.groups.get(group).engine.streams().all().stream()
                 .filter(stream -> stream.config().name().equals(kind.name()))
                 .findFirst()
@@ -72,11 +72,11 @@ class OptionalStateTest {
 
     @Test
     void checkpointRepairAndMove() {
-        TestingNodes nodes = new TestingNodes(5);
+        TestingSimCluster nodes = new TestingSimCluster(5);
         KINDS.forEach(kind -> nodes.create(kind.name(), Stored.json(config(kind))));
         nodes.settle();
         Map<StateKind, byte[]> sent = new EnumMap<>(StateKind.class);
-        for (TestingNodes.Node node : nodes.nodes.values()) {
+        for (TestingSimCluster.Node node : nodes.nodes.values()) {
             KINDS.forEach(kind -> sent.put(kind, fill(kind, replica(node, 0, kind))));
         }
 
@@ -85,23 +85,23 @@ class OptionalStateTest {
         nodes.crash(restarted, true);
         nodes.restart(restarted);
         nodes.settle();
-        TestingNodes.Node follower = nodes.nodes.get(restarted);
+        TestingSimCluster.Node follower = nodes.nodes.get(restarted);
         sent.forEach((kind, bytes) -> assertThat(encoded(kind, replica(follower, 0, kind)))
                 .as("%s after a checkpoint", kind)
                 .isEqualTo(bytes));
 
         KINDS.forEach(kind -> replica(follower, 0, kind).store().remove(1, false));
-        TestingNodes.Node leader = nodes.awaitLeader();
+        TestingSimCluster.Node leader = nodes.awaitLeader();
         nodes.cluster.loop(leader.name).execute(leader.engine::compareReplicas);
         nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == KINDS.size(), 60 * SECOND);
         sent.forEach((kind, bytes) -> assertThat(encoded(kind, replica(follower, 0, kind)))
                 .as("%s after a repair", kind)
                 .isEqualTo(bytes));
 
-        KINDS.forEach(kind -> nodes.move(kind.name(), TestingNodes.OTHER));
+        KINDS.forEach(kind -> nodes.move(kind.name(), TestingSimCluster.OTHER));
         nodes.cluster.runUntil(() -> KINDS.stream().noneMatch(kind -> nodes.moving(kind.name())), 60 * SECOND);
         nodes.settle();
-        for (TestingNodes.Node node : nodes.nodes.values()) {
+        for (TestingSimCluster.Node node : nodes.nodes.values()) {
             sent.forEach((kind, bytes) -> assertArrived(kind, Transfer.MOVE, bytes, replica(node, 1, kind)));
         }
     }
@@ -109,7 +109,7 @@ class OptionalStateTest {
     @ParameterizedTest
     @EnumSource
     void restartInMemory(StateKind kind) {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", Stored.json(config(kind) + ",'storage':'memory'"));
         byte[] sent = fill(kind, node.stream("S").machine());
         node.checkpoint();
@@ -147,7 +147,7 @@ class OptionalStateTest {
     @ParameterizedTest
     @EnumSource
     void backupAndRestore(StateKind kind) throws IOException, InterruptedException {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         String name = kind == StateKind.MQTT_SESSIONS ? MqttStreams.QUEUE : "S";
         manage(node, "CREATE." + name, "{'name':'" + name + "'," + config(kind) + "}");
         StreamConfig config = node.stream(name).machine().config();
@@ -164,7 +164,7 @@ class OptionalStateTest {
     }
 
     private static StreamMachine restore(StreamConfig config, byte[] messages, byte[] end) {
-        TestingNode node = new TestingNode().start();
+        TestingSimNode node = new TestingSimNode().start();
         GroupContext group = node.engine.context();
         byte[] creation = RestoredStream.creation("A", JetStreamJson.write(config), node.loop.now());
         group.propose(RecordType.STREAM_CREATE, 0, creation, Waiter.NOBODY);
@@ -177,15 +177,15 @@ class OptionalStateTest {
         return stream;
     }
 
-    private static void manage(TestingNode node, String request, String body) {
-        TestingNode.Inbox inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
+    private static void manage(TestingSimNode node, String request, String body) {
+        TestingSimNode.Inbox inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
         node.send("$JS.API.STREAM." + request, inbox.subject, Stored.json(body));
         node.loop.runAll();
-        assertThat(TestingNode.json(inbox.take()).get("error")).isNull();
+        assertThat(TestingSimNode.json(inbox.take()).get("error")).isNull();
     }
 
     /** The backup's thread waits at its first chunk until the loop is idle, because the loop is not thread-safe. */
-    private static byte[] backUp(TestingNode node, String name) throws InterruptedException {
+    private static byte[] backUp(TestingSimNode node, String name) throws InterruptedException {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         CompletableFuture<Thread> sender = new CompletableFuture<>();
         CompletableFuture<Void> idle = new CompletableFuture<>();

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ class PooledLimitsTest {
         cluster.awaitGroups(3);
         pool(limits);
         client = cluster.router.client("outside");
-        var _ = client.subscribe("answers", m -> answers.add(TestingNode.json(Message.of(m))));
+        var _ = client.subscribe("answers", m -> answers.add(TestingSimNode.json(Message.of(m))));
     }
 
     private void pool(JetStreamLimits limits) {
@@ -69,7 +69,7 @@ class PooledLimitsTest {
     }
 
     private void send(String subject, String body) {
-        client.publish(subject, "answers", TestingNode.headers(), body.getBytes(StandardCharsets.UTF_8));
+        client.publish(subject, "answers", TestingSimNode.headers(), body.getBytes(StandardCharsets.UTF_8));
     }
 
     private List<Integer> awaitErrors(int count) {
@@ -346,7 +346,7 @@ class PooledLimitsTest {
 
     @Test
     void aNodeAloneCountsTheSameWay() {
-        TestingNode node = new TestingNode();
+        TestingSimNode node = new TestingSimNode();
         node.limits = limits(1_000, -1, 1).withPlan(true, Restriction.NONE);
         node.start().createStream("R", "\"max_bytes\":600");
         node.createStream("A", "");

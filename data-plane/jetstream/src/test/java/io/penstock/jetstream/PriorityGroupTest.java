@@ -4,8 +4,8 @@ import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PriorityGroupTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private JsonNode create(String policy) {
         node.createStream("S", "\"subjects\":[\"s\"]");
@@ -85,7 +85,7 @@ class PriorityGroupTest {
         String id = first.messages.getFirst().header("Nats-Pin-Id");
         assertThat(first.messages).hasSize(2);
         assertThat(second.messages).isEmpty();
-        assertThat(TestingNode.json(events.take()).get("pinned_id").asText()).isEqualTo(id);
+        assertThat(TestingSimNode.json(events.take()).get("pinned_id").asText()).isEqualTo(id);
         assertThat(node.api("CONSUMER.INFO.S.c", "")
                         .at("/priority_groups/0/pinned_client_id")
                         .asText())
@@ -97,7 +97,7 @@ class PriorityGroupTest {
         node.loop.advance(100 * SECOND);
         assertThat(events.messages).isEmpty();
         node.loop.advance(21 * SECOND);
-        assertThat(TestingNode.json(events.take()).get("reason").asText()).isEqualTo("timeout");
+        assertThat(TestingSimNode.json(events.take()).get("reason").asText()).isEqualTo("timeout");
         publish(2);
         assertThat(second.messages)
                 .hasSize(2)
@@ -106,7 +106,7 @@ class PriorityGroupTest {
 
         assertThat(error(node.api("CONSUMER.UNPIN.S.c", "{\"group\":\"g\"}"))).isZero();
         Message unpinned = events.messages.getLast();
-        assertThat(TestingNode.json(unpinned).get("reason").asText()).isEqualTo("admin");
+        assertThat(TestingSimNode.json(unpinned).get("reason").asText()).isEqualTo("admin");
         assertThat(node.api("CONSUMER.INFO.S.c", "").at("/priority_groups/0").has("pinned_client_id"))
                 .isFalse();
     }

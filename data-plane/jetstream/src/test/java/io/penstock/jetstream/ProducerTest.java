@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes with producer headers. */
 class ProducerTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     static String[] headers(String producer, Object sequence, Object previous) {
         return new String[] {
@@ -55,7 +55,7 @@ class ProducerTest {
         node.publish("S", "x", headers);
 
         assertThat(Stored.messages(node.stream("S")).getFirst().headers())
-                .isEqualTo(TestingNode.headers("Nats-Expected-Stream", "S"));
+                .isEqualTo(TestingSimNode.headers("Nats-Expected-Stream", "S"));
     }
 
     @Test
@@ -81,7 +81,7 @@ class ProducerTest {
     @Test
     void batchesRefuseTheHeaders() {
         node.createStream("S", Stored.json("'allow_atomic':true,'allow_batched':true"));
-        TestingNode.Inbox answers = node.inbox("i.>");
+        TestingSimNode.Inbox answers = node.inbox("i.>");
         node.send(
                 "S",
                 "i.atomic",
@@ -100,22 +100,22 @@ class ProducerTest {
         node.loop.runAll();
 
         assertThat(answers.messages)
-                .map(answer -> error(TestingNode.json(answer)))
+                .map(answer -> error(TestingSimNode.json(answer)))
                 .containsExactly(19011, 19011);
     }
 
     @Test
     void needsAnUpgradedClusterAndSurvivesForwardingInAMove() {
-        TestingNodes nodes = new TestingNodes(11);
+        TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.create("S", Stored.json("'subjects':['S']"));
         nodes.ofLastRelease.add("n3");
-        assertThat(error(TestingNode.json(nodes.request(SECOND, "S", "x", headers("a", 1, 0)))))
+        assertThat(error(TestingSimNode.json(nodes.request(SECOND, "S", "x", headers("a", 1, 0)))))
                 .isEqualTo(19008);
         assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isFalse();
         nodes.ofLastRelease.clear();
         assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isTrue();
 
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         int sent = 0;
         for (; nodes.moving("S"); sent++) {
             nodes.send("S", null, "x", headers("p" + sent, 1, 0));

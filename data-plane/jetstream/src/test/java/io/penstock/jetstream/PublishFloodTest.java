@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.ReadPause;
-import io.penstock.jetstream.TestingNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.metrics.Latencies;
@@ -16,7 +16,7 @@ class PublishFloodTest {
 
     private static final String LARGE = "x".repeat(64 << 10);
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
     private int pauses;
 
     private void start(JetStreamOptions.Builder options) {
@@ -79,7 +79,7 @@ class PublishFloodTest {
             node.send("T" + sent++ % 8, null, LARGE);
         }
         assertThat(sent).isBetween(185, 195);
-        other.client.publish("S", null, TestingNode.headers(), new byte[1]);
+        other.client.publish("S", null, TestingSimNode.headers(), new byte[1]);
         assertThat(pauses).isEqualTo(1);
         node.loop.runAll();
         assertThat(pauses).isZero();

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 
 class PublishTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @Test
     void acknowledgesWithRisingSequences() {
@@ -136,10 +136,10 @@ class PublishTest {
         node.crash();
         assertThat(node.api("STREAM.INFO.S", "").at("/state/last_seq").asInt()).isEqualTo(1);
         node.loop.advance(500_000_000L);
-        TestingNode.Message marker = node.request("$JS.API.STREAM.MSG.GET.S", "{\"last_by_subj\":\"s.a\"}");
+        TestingSimNode.Message marker = node.request("$JS.API.STREAM.MSG.GET.S", "{\"last_by_subj\":\"s.a\"}");
         String headers = new String(
                 java.util.Base64.getDecoder()
-                        .decode(TestingNode.json(marker).at("/message/hdrs").asText()),
+                        .decode(TestingSimNode.json(marker).at("/message/hdrs").asText()),
                 java.nio.charset.StandardCharsets.UTF_8);
         assertThat(headers).contains("Nats-Marker-Reason: MaxAge", "Nats-TTL: 5s", "Nats-Rollup: sub");
         node.loop.advance(5_500_000_000L);
@@ -161,7 +161,7 @@ class PublishTest {
     @Test
     void republishesWithTheStoredPlace() {
         node.createStream("S", "\"subjects\":[\"s.>\"],\"republish\":{\"src\":\"s.>\",\"dest\":\"r.>\"}");
-        TestingNode.Inbox box = node.inbox("r.>");
+        TestingSimNode.Inbox box = node.inbox("r.>");
         node.publish("s.a", "1");
         node.publish("s.a", "2");
         assertThat(box.messages).hasSize(2);
@@ -191,7 +191,7 @@ class PublishTest {
     void givesNoAnswerWhenTheOutcomeIsUnknown() {
         node.createStream("S", "\"subjects\":[\"s.>\"]");
         node.log.hold();
-        TestingNode.Inbox box = node.inbox();
+        TestingSimNode.Inbox box = node.inbox();
         node.send("s.a", box.subject, "1");
         node.loop.runAll();
         node.log.failPending(new java.io.IOException("gone"), true);

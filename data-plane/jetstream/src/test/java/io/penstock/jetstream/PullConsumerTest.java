@@ -3,14 +3,14 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PullConsumerTest {
     private static final long SECOND = 1_000_000_000L;
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void makeStream() {
@@ -231,7 +231,7 @@ class PullConsumerTest {
         next();
         node.loop.advance(1_100_000_000L);
         assertThat(advisories.messages).hasSize(1);
-        JsonNode advisory = TestingNode.json(advisories.messages.getFirst());
+        JsonNode advisory = TestingSimNode.json(advisories.messages.getFirst());
         assertThat(advisory.get("deliveries").asInt()).isEqualTo(2);
         assertThat(advisory.get("stream_seq").asInt()).isEqualTo(1);
         assertThat(next().status()).isEqualTo("404 No Messages");
@@ -243,7 +243,8 @@ class PullConsumerTest {
         consumer("");
         publish(1);
         ack(next(), "+TERM bad data");
-        assertThat(TestingNode.json(advisories.take()).get("reason").asText()).isEqualTo("bad data");
+        assertThat(TestingSimNode.json(advisories.take()).get("reason").asText())
+                .isEqualTo("bad data");
         assertThat(info().get("num_ack_pending").asInt()).isZero();
     }
 
@@ -440,6 +441,6 @@ class PullConsumerTest {
         Message message = next();
         node.loop.advance(SECOND);
         ack(message, "");
-        assertThat(TestingNode.json(metrics.take()).get("ack_time").asLong()).isEqualTo(SECOND);
+        assertThat(TestingSimNode.json(metrics.take()).get("ack_time").asLong()).isEqualTo(SECOND);
     }
 }

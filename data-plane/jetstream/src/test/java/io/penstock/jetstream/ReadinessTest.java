@@ -34,7 +34,7 @@ class ReadinessTest {
         cluster.nodes.runUntil(() -> allReady(cluster), 120 * SECOND);
 
         assertThat(cluster.led()).hasSizeGreaterThanOrEqualTo(3);
-        JsonNode made = TestingNode.json(cluster.request(
+        JsonNode made = TestingSimNode.json(cluster.request(
                 cluster.router,
                 SECOND / 2,
                 "$JS.API.STREAM.CREATE.S",
@@ -73,11 +73,12 @@ class ReadinessTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void aStreamCanBeMadeAsSoonAsANewClusterAnswersAccountInfo(long seed) {
         TestingMembers cluster = new TestingMembers(seed, 3, 3, "az:");
-        List<TestingNode.Message> made = new ArrayList<>();
+        List<TestingSimNode.Message> made = new ArrayList<>();
         boolean[] asked = {false};
-        cluster.client.subscribe("_INBOX.made", message -> made.add(TestingNode.Message.of(message)));
+        cluster.client.subscribe("_INBOX.made", message -> made.add(TestingSimNode.Message.of(message)));
         cluster.client.subscribe("_INBOX.info", message -> {
-            if (!asked[0] && !TestingNode.json(TestingNode.Message.of(message)).has("error")) {
+            if (!asked[0]
+                    && !TestingSimNode.json(TestingSimNode.Message.of(message)).has("error")) {
                 asked[0] = true;
                 byte[] config = "{\"name\":\"S\",\"num_replicas\":3}".getBytes(StandardCharsets.UTF_8);
                 cluster.client.publish("$JS.API.STREAM.CREATE.S", "_INBOX.made", new byte[0], config);
@@ -87,6 +88,6 @@ class ReadinessTest {
             cluster.client.publish("$JS.API.INFO", "_INBOX.info", new byte[0], new byte[0]);
             cluster.nodes.run(SECOND / 50);
         }
-        assertThat(TestingNode.json(made.getFirst()).get("error")).isNull();
+        assertThat(TestingSimNode.json(made.getFirst()).get("error")).isNull();
     }
 }

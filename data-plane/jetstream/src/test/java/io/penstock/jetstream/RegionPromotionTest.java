@@ -8,9 +8,9 @@ import static io.penstock.jetstream.TestingRegions.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +82,7 @@ class RegionPromotionTest {
         regions.run(SECOND);
 
         List<JsonNode> stored =
-                acks.stream().flatMap(List::stream).map(TestingNode::json).toList();
+                acks.stream().flatMap(List::stream).map(TestingSimNode::json).toList();
         assertThat(stored).extracting(ack -> ack.get("stream").asText()).contains("S", "M");
         assertThat(stored).extracting(ack -> ack.get("seq").asLong()).doesNotHaveDuplicates();
         assertThat(east.messages("M")).isEqualTo(1 + stored.size());
@@ -153,11 +153,11 @@ class RegionPromotionTest {
         north.client.publish(
                 "$JS.API.STREAM.CHECK_PROMOTE." + mirror,
                 TestingMessage.MANAGEMENT_INBOX,
-                TestingNode.headers(),
+                TestingSimNode.headers(),
                 body.getBytes(StandardCharsets.UTF_8));
         regions.run(2 * SECOND);
         assertThat(replies).hasSize(1);
-        return TestingNode.json(replies.getFirst());
+        return TestingSimNode.json(replies.getFirst());
     }
 
     @Test
@@ -172,7 +172,7 @@ class RegionPromotionTest {
 
     @Test
     void withoutGatewaysThePromotionIsRefusedByName() {
-        assertThat(description(new TestingNode().start().api("STREAM.PROMOTE.M", "")))
+        assertThat(description(new TestingSimNode().start().api("STREAM.PROMOTE.M", "")))
                 .endsWith("update the stream without its mirror");
     }
 }

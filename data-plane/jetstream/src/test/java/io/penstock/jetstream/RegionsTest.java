@@ -11,9 +11,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.internal.Restriction;
-import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.host.DroppedPublishes;
@@ -74,11 +74,12 @@ class RegionsTest {
     @Test
     void aRestrictedPublisherIsAnsweredForAStreamOfAnotherRegion() {
         west.stream("S", "");
-        regions.limit(TestingNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.STOP_PUBLISH, "other")));
+        regions.limit(
+                TestingSimNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.STOP_PUBLISH, "other")));
         List<Message> replies = east.subscribe("_INBOX.dropped");
         new DroppedPublishes(eastRegion.hosts).restricted("A", "S", "_INBOX.dropped");
         regions.run(SECOND);
-        assertThat(error(TestingNode.json(replies.getFirst()))).isEqualTo(10002);
+        assertThat(error(TestingSimNode.json(replies.getFirst()))).isEqualTo(10002);
     }
 
     @Test
@@ -175,11 +176,12 @@ class RegionsTest {
         regions.run(2 * SECOND);
 
         assertThat(same)
-                .extracting(replies ->
-                        TestingNode.json(replies.getFirst()).at("/cluster/name").asText())
+                .extracting(replies -> TestingSimNode.json(replies.getFirst())
+                        .at("/cluster/name")
+                        .asText())
                 .containsOnly("east");
         assertThat(overlapping)
-                .extracting(replies -> error(TestingNode.json(replies.getFirst())))
+                .extracting(replies -> error(TestingSimNode.json(replies.getFirst())))
                 .containsExactly(10065, 10065, 0);
         assertThat(west.ok("STREAM.LIST", "").get("total").asInt()).isEqualTo(2);
     }
@@ -269,14 +271,14 @@ class RegionsTest {
         regions.gateways.silent.add("east");
         List<Message> created = east.send("$JS.API.STREAM.CREATE.E", config("E", ""));
         regions.run(SECOND + SECOND / 10);
-        assertThat(error(TestingNode.json(created.getFirst()))).isZero();
+        assertThat(error(TestingSimNode.json(created.getFirst()))).isZero();
         east.consumer("E", "c", "");
 
         regions.run(3 * SECOND);
         assertThat(error(east.api("STREAM.INFO.W", ""))).isEqualTo(10194);
         List<Message> next = east.send("$JS.API.STREAM.CREATE.F", config("F", ""));
         regions.run(0);
-        assertThat(error(TestingNode.json(next.getFirst()))).isZero();
+        assertThat(error(TestingSimNode.json(next.getFirst()))).isZero();
     }
 
     @Test
@@ -352,7 +354,7 @@ class RegionsTest {
 
     @Test
     void anAccountStoresOnlyInItsOpenRegions() {
-        regions.limit(TestingNode.UNLIMITED.withRegions(OpenRegions.of(List.of("penstock-region:west"))));
+        regions.limit(TestingSimNode.UNLIMITED.withRegions(OpenRegions.of(List.of("penstock-region:west"))));
         assertThat(east.stream("S", "").at("/cluster/name").asText()).isEqualTo("west");
         String closed = "no suitable peers for placement, the account is not open in region \"east\"";
         assertThat(description(west.create("T", "'placement':{'cluster':'east'}")))

@@ -1,10 +1,10 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.storage.disk.TestingDisk;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replicas that differ or are damaged become equal and whole again. */
 class RepairTest {
-    private final TestingNodes nodes = new TestingNodes(23);
+    private final TestingSimCluster nodes = new TestingSimCluster(23);
 
     @BeforeEach
     void fill() {
@@ -79,7 +79,7 @@ class RepairTest {
     }
 
     private List<Path> quarantined(String node) throws IOException {
-        return KeptStream.quarantined(nodes.disks.get(node), Path.of("/js", TestingNodes.GROUP));
+        return KeptStream.quarantined(nodes.disks.get(node), Path.of("/js", TestingSimCluster.GROUP));
     }
 
     @Test
@@ -122,7 +122,7 @@ class RepairTest {
 
     private void tellThatItDiffers(Node node) {
         byte[] order = PeerQuestion.Kind.REPAIR.encode(
-                TestingNodes.GROUP, machine(node).id(), 0);
+                TestingSimCluster.GROUP, machine(node).id(), 0);
         var _ = node.hosts.groups().answer(order);
     }
 
@@ -277,7 +277,7 @@ class RepairTest {
         removeFolder(away, id);
         nodes.restart(away);
         Node back = nodes.nodes.get(away);
-        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.GROUP, away), 20 * SECOND);
+        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingSimCluster.GROUP, away), 20 * SECOND);
         publish(60, 80);
         nodes.cluster.runUntil(() -> back.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         publish(80, 90);

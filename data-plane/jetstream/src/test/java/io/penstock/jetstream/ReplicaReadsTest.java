@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.GROUP;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.GROUP;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.ReadMarks;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.source.Failover;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaReadsTest {
     private static final String GET = "$JS.API.DIRECT.GET.S.s.1";
 
-    private final TestingNodes nodes = new TestingNodes(7);
+    private final TestingSimCluster nodes = new TestingSimCluster(7);
     private int written;
 
     @BeforeEach
@@ -64,7 +64,7 @@ class ReplicaReadsTest {
 
     private void requireReplicas(int minimum) {
         nodes.nodes.forEach((name, node) ->
-                node.hosts.enable("A", nodes.router.client(name), TestingNode.UNLIMITED.withPolicy(minimum, true)));
+                node.hosts.enable("A", nodes.router.client(name), TestingSimNode.UNLIMITED.withPolicy(minimum, true)));
         nodes.cluster.run(SECOND);
     }
 
@@ -163,16 +163,16 @@ class ReplicaReadsTest {
     private void assertNewestDuringAMove(String... headers) {
         String old = nodes.awaitLeader().name;
         String next = nodes.follower();
-        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.OTHER, next), 20 * SECOND);
+        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingSimCluster.OTHER, next), 20 * SECOND);
         nodes.lateness.put(old, SECOND / 2);
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
 
         long end = nodes.cluster.now() + 4 * SECOND;
         while (nodes.cluster.now() < end) {
             write(1);
             nodes.nodes.keySet().forEach(node -> assertThat(get(node, headers)).isEqualTo(newest()));
         }
-        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        assertThat(nodes.group("S")).isEqualTo(TestingSimCluster.OTHER);
     }
 
     @Test
@@ -296,13 +296,13 @@ class ReplicaReadsTest {
         }
         write(1);
         nodes.settle();
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         long end = nodes.cluster.now() + 10 * SECOND;
         while (nodes.cluster.now() < end) {
             nodes.nodes.keySet().forEach(node -> assertThat(get(node)).isEqualTo(newest()));
             nodes.cluster.run(nodes.moving("S") ? SECOND / 1000 : SECOND / 10);
         }
-        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        assertThat(nodes.group("S")).isEqualTo(TestingSimCluster.OTHER);
     }
 
     @Test
@@ -310,15 +310,15 @@ class ReplicaReadsTest {
         // The old group's leader hears late that the move is over, and keeps its fenced copy so long.
         String old = nodes.awaitLeader().name;
         String next = nodes.follower();
-        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.OTHER, next), 20 * SECOND);
+        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingSimCluster.OTHER, next), 20 * SECOND);
         nodes.lateness.put(old, SECOND / 2);
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         long end = nodes.cluster.now() + 4 * SECOND;
         while (nodes.cluster.now() < end) {
             write(1);
             nodes.nodes.keySet().forEach(node -> assertThat(linearizable(node)).isIn(newest(), "503 No Leader"));
         }
-        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        assertThat(nodes.group("S")).isEqualTo(TestingSimCluster.OTHER);
         nodes.nodes.keySet().forEach(node -> assertThat(linearizable(node)).isEqualTo(newest()));
     }
 

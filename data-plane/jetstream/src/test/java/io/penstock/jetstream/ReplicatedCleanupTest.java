@@ -1,6 +1,6 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Deleting a consumer of a large interest stream with three replicas. */
 class ReplicatedCleanupTest {
-    private final TestingNodes nodes = new TestingNodes(43);
+    private final TestingSimCluster nodes = new TestingSimCluster(43);
 
     @BeforeEach
     void fill() {

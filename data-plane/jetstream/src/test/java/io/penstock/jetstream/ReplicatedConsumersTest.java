@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReplicatedConsumersTest {
     private static final String EXPLICIT = "\"ack_policy\":\"explicit\"";
 
-    private final TestingNodes nodes = new TestingNodes(41);
+    private final TestingSimCluster nodes = new TestingSimCluster(41);
 
     private static String consumer(String name, String more) {
         return "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"" + name + "\"," + more + "}}";
@@ -26,7 +26,7 @@ class ReplicatedConsumersTest {
     }
 
     private int createAt(String node, String name, String more) {
-        return error(TestingNode.json(
+        return error(TestingSimNode.json(
                 nodes.requestAt(node, 5 * SECOND, "$JS.API.CONSUMER.CREATE.S." + name, consumer(name, more))));
     }
 
@@ -70,7 +70,7 @@ class ReplicatedConsumersTest {
         nodes.send("$JS.API.CONSUMER.CREATE.S.narrow", box.subject, consumer("narrow", filtered("w.*.x")));
         nodes.send("$JS.API.CONSUMER.CREATE.S.wide", box.subject, consumer("wide", filtered("w.>")));
         nodes.cluster.run(SECOND);
-        assertThat(box.messages).extracting(m -> error(TestingNode.json(m))).containsExactlyInAnyOrder(0, 10100);
+        assertThat(box.messages).extracting(m -> error(TestingSimNode.json(m))).containsExactlyInAnyOrder(0, 10100);
         stepDown();
         assertThat(names()).hasSize(1);
     }

@@ -39,7 +39,7 @@ class ReplicatedMemoryTest {
         return made;
     }
 
-    private TestingNode.Message next() {
+    private TestingSimNode.Message next() {
         return cluster.request(cluster.router, SECOND, "$JS.API.CONSUMER.MSG.NEXT.M.c", "");
     }
 

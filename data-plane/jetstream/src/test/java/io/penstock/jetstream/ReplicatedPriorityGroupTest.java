@@ -5,7 +5,7 @@ import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class ReplicatedPriorityGroupTest {
         String inbox = "worker." + ++inboxes;
         var _ = cluster.client.subscribe(inbox, message -> got.add(Message.of(message)));
         byte[] body = json("{'group':'g'," + fields + "}").getBytes(StandardCharsets.UTF_8);
-        cluster.client.publish("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox, TestingNode.headers(), body);
+        cluster.client.publish("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox, TestingSimNode.headers(), body);
         cluster.nodes.run(SECOND);
         return got;
     }

@@ -1,11 +1,11 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.TestingSimCluster.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.storage.StoredMessage;
@@ -78,14 +78,14 @@ class ReplicatedSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final Random random;
         private final Map<String, Model> models = new TreeMap<>();
         private int values;
         private final TestingFaults faults;
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             random = nodes.cluster.random();
             faults = new TestingFaults(nodes);
         }
@@ -126,14 +126,14 @@ class ReplicatedSimulationTest {
                 case 19 -> faults.crash();
                 case 20, 21, 26, 27, 28 -> faults.restart();
                 case 22 -> faults.isolate();
-                case 23 -> nodes.cluster.disturb(TestingNodes.GROUP);
+                case 23 -> nodes.cluster.disturb(TestingSimCluster.GROUP);
                 case 24 -> remove(model);
                 case 29 -> faults.move(model.name);
                 case 30 -> faults.compare();
                 case 31, 32, 33 -> batch(model);
                 case 34 -> faults.late();
                 case 36 -> faults.pause();
-                case 35 -> nodes.cluster.disturb(TestingNodes.OTHER);
+                case 35 -> nodes.cluster.disturb(TestingSimCluster.OTHER);
                 default -> {
                     if (!model.retention.equals("workqueue") && model.open.size() < 3) {
                         String filter = random.nextBoolean() ? "" : ",\"filter_subject\":\"" + model.name + ".1\"";
@@ -165,7 +165,7 @@ class ReplicatedSimulationTest {
             for (int tries = 0; ack == null; tries++) {
                 Message answer =
                         nodes.request(SECOND, model.name + "." + random.nextInt(3), value, "Nats-Msg-Id", "id" + value);
-                ack = answer == null || answer.payload().isEmpty() ? null : TestingNode.json(answer);
+                ack = answer == null || answer.payload().isEmpty() ? null : TestingSimNode.json(answer);
                 faults.bury();
                 if (tries == 20) {
                     // A majority is not there, or cannot be had: it is time to mend.
@@ -208,7 +208,7 @@ class ReplicatedSimulationTest {
                 faults.bury();
             }
             model.batches.add(batch);
-            JsonNode ack = answer == null || answer.payload().isEmpty() ? null : TestingNode.json(answer);
+            JsonNode ack = answer == null || answer.payload().isEmpty() ? null : TestingSimNode.json(answer);
             if (ack == null) {
                 return;
             }

@@ -12,7 +12,7 @@ class RequestReadingTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String EXPLICIT = "\"ack_policy\":\"explicit\"";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @Test
     void readsFieldNamesInAnyCase() {
@@ -88,7 +88,7 @@ class RequestReadingTest {
         node.createConsumer("S", "c", EXPLICIT + ",\"ack_wait\":" + Long.MAX_VALUE);
         node.publish("S", "");
         node.publish("S", "");
-        TestingNode.Inbox inbox = pull("{\"batch\":9,\"expires\":" + Long.MAX_VALUE + "}");
+        TestingSimNode.Inbox inbox = pull("{\"batch\":9,\"expires\":" + Long.MAX_VALUE + "}");
         node.answer(inbox.messages.getFirst(), null, "-NAK {\"delay\":" + Long.MAX_VALUE + "}");
         node.loop.advance(SECOND);
         long entries = node.log.lastIndex();
@@ -101,11 +101,11 @@ class RequestReadingTest {
     void aNegativeHeartbeatIsNoneAndANegativeExpiryHasPassed() {
         node.createStream("S", "");
         node.createConsumer("S", "c", EXPLICIT);
-        TestingNode.Inbox quiet = pull("{\"batch\":1,\"idle_heartbeat\":-1}");
-        TestingNode.Inbox late = pull("{\"batch\":1,\"expires\":-1}");
+        TestingSimNode.Inbox quiet = pull("{\"batch\":1,\"idle_heartbeat\":-1}");
+        TestingSimNode.Inbox late = pull("{\"batch\":1,\"expires\":-1}");
         node.loop.advance(SECOND);
         assertThat(quiet.messages).isEmpty();
-        assertThat(late.messages).extracting(TestingNode.Message::status).containsExactly("408 Request Timeout");
+        assertThat(late.messages).extracting(TestingSimNode.Message::status).containsExactly("408 Request Timeout");
     }
 
     @Test
@@ -129,8 +129,8 @@ class RequestReadingTest {
         assertThat(node.api("CONSUMER.INFO.S.c", "").get("num_pending").asInt()).isEqualTo(1);
     }
 
-    private TestingNode.Inbox pull(String body) {
-        TestingNode.Inbox inbox = node.inbox();
+    private TestingSimNode.Inbox pull(String body) {
+        TestingSimNode.Inbox inbox = node.inbox();
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.subject, body);
         node.loop.runAll();
         return inbox;

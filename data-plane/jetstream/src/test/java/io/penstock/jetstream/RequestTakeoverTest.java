@@ -4,7 +4,7 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ class RequestTakeoverTest {
     private List<Message> send(String subject, String body, String... headers) {
         String inbox = "reply." + answers.size();
         answers.put(inbox, new ArrayList<>());
-        cluster.client.publish(subject, inbox, TestingNode.headers(headers), body.getBytes(UTF_8));
+        cluster.client.publish(subject, inbox, TestingSimNode.headers(headers), body.getBytes(UTF_8));
         return answers.get(inbox);
     }
 
@@ -93,7 +93,8 @@ class RequestTakeoverTest {
 
         List<Message> commits = new ArrayList<>();
         cluster.client.subscribe("commit.*", message -> commits.add(Message.of(message)));
-        byte[] commit = TestingNode.headers("Nats-Batch-Id", "b", "Nats-Batch-Sequence", "2", "Nats-Batch-Commit", "1");
+        byte[] commit =
+                TestingSimNode.headers("Nats-Batch-Id", "b", "Nats-Batch-Sequence", "2", "Nats-Batch-Commit", "1");
 
         assertEachAnsweredOnce(() -> {
             send("$JS.API.CONSUMER.PAUSE.S.c", "");
@@ -126,7 +127,7 @@ class RequestTakeoverTest {
         cluster.nodes.run(SECOND / 2);
         send(STEP_DOWN, "");
         cluster.nodes.run(SECOND);
-        cluster.client.publish("$JS.API.STREAM.PURGE.S", "reply.0", TestingNode.headers(), new byte[0]);
+        cluster.client.publish("$JS.API.STREAM.PURGE.S", "reply.0", TestingSimNode.headers(), new byte[0]);
         cluster.nodes.run(SECOND / 2);
 
         send(STEP_DOWN, "{\"placement\":{\"preferred\":\"" + first + "\"}}");

@@ -230,8 +230,8 @@ class ResendSimulationTest {
                     sender.publish("a", "Nats-Msg-Id", "a");
                     sender.publish("c");
                 },
-                () -> cluster.limit(
-                        TestingNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.BLOCK_GROWTH, "x"))));
+                () -> cluster.limit(TestingSimNode.UNLIMITED.withPlan(
+                        false, new Restriction(Restriction.Level.BLOCK_GROWTH, "x"))));
         assertThat(answers).hasSize(4).startsWith(ack(1)).endsWith(ack(2));
         assertThat(answers.get(1)).contains("wrong last sequence: 1");
         assertThat(answers.get(2)).contains("\"seq\":1,\"duplicate\"");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.Restriction;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.host.DroppedPublishes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +17,7 @@ class RestrictedAccountTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String NEXT = "$JS.API.CONSUMER.MSG.NEXT.S.c";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     @BeforeEach
     void fill() {
@@ -28,7 +28,7 @@ class RestrictedAccountTest {
 
     private void restrict(String level) {
         Restriction restriction = Restriction.of(List.of("penstock-restriction:" + level + ":payment_overdue"));
-        node.limits = TestingNode.UNLIMITED.withPlan(false, restriction);
+        node.limits = TestingSimNode.UNLIMITED.withPlan(false, restriction);
         node.hosts.enable("A", node.client, node.limits);
         node.loop.runAll();
     }
@@ -57,7 +57,7 @@ class RestrictedAccountTest {
         Inbox fast = node.inbox("i.>");
         node.send("S", "i.b.10.fail.1.0.$FI", "x");
         node.loop.runAll();
-        assertRestricted(TestingNode.json(fast.take()));
+        assertRestricted(TestingSimNode.json(fast.take()));
         node.crash();
         assertRestricted(node.publish("S", "after a restart"));
         assertThat(messages("S")).isEqualTo(2);
@@ -117,7 +117,7 @@ class RestrictedAccountTest {
         node.loop.runAll();
 
         assertThat(inbox.messages).hasSize(1);
-        assertRestricted(TestingNode.json(inbox.take()));
+        assertRestricted(TestingSimNode.json(inbox.take()));
     }
 
     @Test

@@ -4,13 +4,13 @@ import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
     private static final long SECOND = 1_000_000_000L;
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private JsonNode state() {
         return node.api("STREAM.INFO.S", "").get("state");
@@ -211,7 +211,7 @@ class RetentionTest {
     void keepsAccountLimits() {
         node.limits =
                 new io.penstock.broker.internal.JetStreamLimits(0, 400, 2, 3, -1, -1, -1, false, java.util.Map.of());
-        TestingNode limited = node;
+        TestingSimNode limited = node;
         limited.crash();
         assertThat(error(node.createStream("M", "\"storage\":\"memory\""))).isEqualTo(10028);
         assertThat(error(node.createStream("B", "\"max_bytes\":500"))).isEqualTo(10047);

@@ -4,8 +4,8 @@ import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.node.DiskRoom;
 import io.penstock.storage.disk.TestingDisk;
@@ -34,7 +34,7 @@ class RoomTest {
     }
 
     private final Said room = new Said();
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     private void start() {
         node.room = room;
@@ -79,7 +79,7 @@ class RoomTest {
         node.loop.advance(LOOK);
         assertThat(acks.messages).hasSize(5);
         for (int i = 0; i < 5; i++) {
-            assertThat(TestingNode.json(acks.messages.get(i)).get("seq").asInt())
+            assertThat(TestingSimNode.json(acks.messages.get(i)).get("seq").asInt())
                     .isEqualTo(2 + i);
             String next = node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "").payload();
             assertThat(next).isEqualTo("v" + i);
@@ -98,7 +98,7 @@ class RoomTest {
         node.loop.runAll();
         assertThat(acks.messages).hasSize(2).allSatisfy(message -> {
             assertThat(message.status()).isEqualTo("429 Too Many Requests");
-            assertThat(error(TestingNode.json(message))).isEqualTo(10167);
+            assertThat(error(TestingSimNode.json(message))).isEqualTo(10167);
         });
 
         room.behind = false;

@@ -2,7 +2,7 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private static final String CONFIG = "'subjects':['s.*','t.*'],'allow_msg_schedules':true,'allow_msg_ttl':true";
 
@@ -161,7 +161,7 @@ class ScheduleTest {
         node.loop.advance(10 * SECOND);
         assertThat(fired()).isEmpty();
         assertThat(error(status())).isEqualTo(10002);
-        node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
+        node.hosts.enable("A", node.client, TestingSimNode.UNLIMITED);
         node.loop.advance(2 * SECOND);
         assertThat(fired()).hasSize(1);
     }

@@ -2,8 +2,8 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
 import static io.penstock.jetstream.TestingSchemas.integers;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.schema.Binding;
@@ -54,29 +54,29 @@ class SchemaClusterTest {
 
     @Test
     void publishesThatWaitForACheckFollowAMoveInOrder() {
-        TestingNodes nodes = new TestingNodes(11);
+        TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.moveLeader("n1");
         nodes.moveOther("n2");
         nodes.create("S", json("'subjects':['s.>']"));
         nodes.api(SET, integers(1));
         nodes.nodes.get("n1").loops.schemaDelayNanos = 9 * SECOND;
-        TestingNodes.Inbox acks = nodes.inbox();
+        TestingSimCluster.Inbox acks = nodes.inbox();
         List.of("1", "x", "2", "3").forEach(value -> nodes.send("s.a", acks.subject, value));
-        nodes.move("S", TestingNodes.OTHER);
+        nodes.move("S", TestingSimCluster.OTHER);
         nodes.cluster.run(20 * SECOND);
 
-        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        assertThat(nodes.group("S")).isEqualTo(TestingSimCluster.OTHER);
         assertThat(Stored.payloads(nodes.stream("S"))).containsExactly("1", "2", "3");
-        assertThat(acks.messages).map(ack -> error(TestingNode.json(ack))).containsExactlyInAnyOrder(0, 0, 0, 19001);
+        assertThat(acks.messages).map(ack -> error(TestingSimNode.json(ack))).containsExactlyInAnyOrder(0, 0, 0, 19001);
     }
 
     @Test
     void slowChecksDoNotHoldUpAGroupsHandOver() {
-        TestingNodes nodes = new TestingNodes(11);
+        TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.create("S", json("'subjects':['s.>']"));
         nodes.api(SET, integers(1));
         nodes.leader().loops.schemaDelayNanos = 9 * SECOND;
-        TestingNodes.Inbox acks = nodes.inbox();
+        TestingSimCluster.Inbox acks = nodes.inbox();
         nodes.send("s.a", acks.subject, "x");
         nodes.cluster.run(SECOND / 10);
         boolean[] settled = {false};
@@ -86,7 +86,7 @@ class SchemaClusterTest {
 
         nodes.moveLeader(nodes.follower());
         nodes.cluster.run(20 * SECOND);
-        assertThat(acks.messages).extracting(TestingNode.Message::status).containsExactly("503");
+        assertThat(acks.messages).extracting(TestingSimNode.Message::status).containsExactly("503");
         assertThat(Stored.payloads(nodes.stream("S"))).isEmpty();
     }
 
@@ -100,10 +100,10 @@ class SchemaClusterTest {
         west.ok(SET, integers(1));
         regions.run(2 * SECOND);
         regions.get(1).loops.schemaDelayNanos = 8 * SECOND;
-        List<TestingNode.Message> answers = west.send("s.a", "1");
+        List<TestingSimNode.Message> answers = west.send("s.a", "1");
         east.send("$JS.API.STREAM.PROMOTE.M", "");
         regions.run(10 * SECOND);
-        assertThat(answers).extracting(TestingNode.Message::status).containsExactly("503");
+        assertThat(answers).extracting(TestingSimNode.Message::status).containsExactly("503");
 
         regions.get(1).loops.schemaDelayNanos = 0;
         east.ok("STREAM.DELETE.M", "");

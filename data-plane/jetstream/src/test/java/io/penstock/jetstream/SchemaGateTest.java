@@ -2,13 +2,13 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
 import static io.penstock.jetstream.TestingSchemas.integers;
 import static io.penstock.jetstream.TestingSchemas.request;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.schema.Binding;
 import io.penstock.schema.Binding.Mode;
@@ -25,7 +25,7 @@ class SchemaGateTest {
     private static final long SLICE = SECOND / 100;
     private static final String LISTS = "{'items':{'type':'integer'}}";
 
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
 
     private void create(String more) {
         node.options = node.options.toBuilder().memoryBudget(BUDGET).build();
@@ -89,7 +89,7 @@ class SchemaGateTest {
         assertThat(status().get("warned").asInt()).isEqualTo(30);
         assertThat(status().findValuesAsText("subject")).hasSize(20).startsWith("s.29");
         assertThat(advisories.messages)
-                .map(m -> TestingNode.json(m).get("subject").asText())
+                .map(m -> TestingSimNode.json(m).get("subject").asText())
                 .containsExactly("s.0", "s.20");
     }
 
@@ -127,7 +127,8 @@ class SchemaGateTest {
         node.loop.advance(5 * SECOND);
 
         assertThat(stored()).isEqualTo(sent);
-        assertThat(TestingNode.json(info.take()).at("/state/messages").asInt()).isEqualTo(sent.size());
+        assertThat(TestingSimNode.json(info.take()).at("/state/messages").asInt())
+                .isEqualTo(sent.size());
     }
 
     @Test
@@ -139,7 +140,7 @@ class SchemaGateTest {
             node.send("s.a", acks.subject, "1");
             node.loop.advance(11 * SECOND);
         }
-        assertThat(acks.messages).map(ack -> error(TestingNode.json(ack))).containsExactly(0, 19004);
+        assertThat(acks.messages).map(ack -> error(TestingSimNode.json(ack))).containsExactly(0, 19004);
     }
 
     /** Takes about ten turns under {@link #LISTS}. */
@@ -169,7 +170,7 @@ class SchemaGateTest {
 
         node.loop.advance(SECOND);
         assertThat(stored()).containsExactly("[0]", longList("2"), "[3]");
-        assertThat(acks.messages).map(ack -> error(TestingNode.json(ack))).containsExactlyInAnyOrder(0, 0, 0, 19001);
+        assertThat(acks.messages).map(ack -> error(TestingSimNode.json(ack))).containsExactlyInAnyOrder(0, 0, 0, 19001);
     }
 
     @Test
@@ -246,7 +247,7 @@ class SchemaGateTest {
 
         assertThat(stored()).isEqualTo(gaps.equals("ok") ? List.of("1", "2", "4") : List.of("1", "2"));
         assertThat(answers.messages)
-                .map(TestingNode::json)
+                .map(TestingSimNode::json)
                 .anyMatch(a -> error(a) == 19001 && a.get("seq").asInt() == 3);
         assertThat(status().get("rejected").asInt()).isOne();
         assertThat(node.stream("S").waiting()).isZero();
@@ -342,7 +343,7 @@ class SchemaGateTest {
 
     @Test
     void onlyTheControlPlaneSetsSchemasInAManagedAccount() {
-        node.limits = TestingNode.UNLIMITED.withPolicy(1, true);
+        node.limits = TestingSimNode.UNLIMITED.withPolicy(1, true);
         create("");
         assertThat(error(node.api(SET, integers(1)))).isEqualTo(19007);
         node.send("$JS.API." + SET, TestingMessage.MANAGEMENT_INBOX, integers(1));

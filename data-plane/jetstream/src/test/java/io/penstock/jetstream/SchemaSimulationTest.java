@@ -2,8 +2,8 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
 import static io.penstock.jetstream.TestingSchemas.integers;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,7 +24,7 @@ class SchemaSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final Random random;
         private final TestingFaults faults;
         private int acknowledged;
@@ -32,7 +32,7 @@ class SchemaSimulationTest {
         private int knownGeneration = 1;
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             random = nodes.cluster.random();
             faults = new TestingFaults(nodes);
         }
@@ -69,7 +69,8 @@ class SchemaSimulationTest {
                 case 2 -> faults.crash();
                 case 3, 4, 5 -> faults.restart();
                 case 6 -> faults.isolate();
-                case 7 -> nodes.cluster.disturb(random.nextBoolean() ? TestingNodes.GROUP : TestingNodes.OTHER);
+                case 7 ->
+                    nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 8 -> faults.move("S");
                 case 9 -> faults.late();
                 case 10 ->
@@ -94,20 +95,20 @@ class SchemaSimulationTest {
         }
 
         private JsonNode ask(String verb, String body) {
-            TestingNode.Message answer = nodes.request(SECOND, "$JS.API.STREAM.SCHEMAS." + verb + ".S", body);
-            return answer == null || answer.payload().isEmpty() ? null : TestingNode.json(answer);
+            TestingSimNode.Message answer = nodes.request(SECOND, "$JS.API.STREAM.SCHEMAS." + verb + ".S", body);
+            return answer == null || answer.payload().isEmpty() ? null : TestingSimNode.json(answer);
         }
 
         /** Sends again from a stale position, with an invalid message between any two. */
         private void produce() {
-            TestingNodes.Inbox acks = nodes.new Inbox("acks.*");
+            TestingSimCluster.Inbox acks = nodes.new Inbox("acks.*");
             for (int n = Math.max(1, acknowledged - random.nextInt(3)); n <= acknowledged + 5; n++) {
                 nodes.send("s.a", "acks." + n, "" + n, ProducerTest.headers("p", n, n - 1));
                 nodes.send("s.a", null, "invalid");
             }
             nodes.cluster.run(random.nextLong(SECOND / 2));
-            for (TestingNode.Message ack : acks.messages) {
-                if (!ack.payload().isEmpty() && error(TestingNode.json(ack)) == 0) {
+            for (TestingSimNode.Message ack : acks.messages) {
+                if (!ack.payload().isEmpty() && error(TestingSimNode.json(ack)) == 0) {
                     acknowledged = Math.max(
                             acknowledged, Integer.parseInt(ack.subject().substring("acks.".length())));
                 }

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ class SharedGroupTransferTest {
         cluster.withSoloStreams().awaitGroups(3);
         cluster.members
                 .values()
-                .forEach(m -> m.host.hosts().enable("B", accountB.client(m.name), TestingNode.UNLIMITED));
+                .forEach(m -> m.host.hosts().enable("B", accountB.client(m.name), TestingSimNode.UNLIMITED));
         cluster.create("S", 3, "\"allow_atomic\":true,\"allow_batched\":true");
         JsonNode group = cluster.info("S").at("/cluster/raft_group");
         for (int i = 0; i < 6 && neighbour == null; i++) {
@@ -47,7 +47,7 @@ class SharedGroupTransferTest {
     }
 
     private JsonNode apiOfB(String subject, String body) {
-        return TestingNode.json(cluster.request(accountB, 5 * SECOND, "$JS.API." + subject, body));
+        return TestingSimNode.json(cluster.request(accountB, 5 * SECOND, "$JS.API." + subject, body));
     }
 
     private JsonNode stepDown(String body) {
@@ -70,7 +70,7 @@ class SharedGroupTransferTest {
     private List<Message> send(String subject, String reply, String body, String... headers) {
         List<Message> answers = new ArrayList<>();
         cluster.client.subscribe(reply, message -> answers.add(Message.of(message)));
-        cluster.client.publish(subject, reply, TestingNode.headers(headers), body.getBytes(UTF_8));
+        cluster.client.publish(subject, reply, TestingSimNode.headers(headers), body.getBytes(UTF_8));
         cluster.nodes.run(SECOND / 10);
         return answers;
     }
@@ -112,9 +112,9 @@ class SharedGroupTransferTest {
 
         transfer(cause);
 
-        JsonNode fast = TestingNode.json(send("S.f", fastReply(3, 2), "").getLast());
+        JsonNode fast = TestingSimNode.json(send("S.f", fastReply(3, 2), "").getLast());
         assertThat(fast.path("count").asInt()).as("%s", fast).isEqualTo(3);
-        JsonNode committed = TestingNode.json(atomic(3, "three", true));
+        JsonNode committed = TestingSimNode.json(atomic(3, "three", true));
         assertThat(committed.path("count").asInt()).as("%s", committed).isEqualTo(3);
         assertThat(committed.path("seq").asInt()).isEqualTo(6);
         JsonNode second = cluster.api("STREAM.MSG.GET.S", "{\"seq\":5}").path("message");
@@ -159,7 +159,7 @@ class SharedGroupTransferTest {
 
         assertThat(error(cluster.api("STREAM.LEADER.STEPDOWN.S", ""))).isZero();
 
-        assertThat(error(TestingNode.json(atomic(6, "", true)))).isEqualTo(10176);
+        assertThat(error(TestingSimNode.json(atomic(6, "", true)))).isEqualTo(10176);
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamCopy;
@@ -74,7 +74,7 @@ class SimulationTest {
 
     private static final class Run {
         private final Random random;
-        private final TestingNode node = new TestingNode().start();
+        private final TestingSimNode node = new TestingSimNode().start();
         private final Map<String, Model> models = new TreeMap<>();
         private int values;
 
@@ -418,7 +418,7 @@ class SimulationTest {
         /** Copies a stream to another node with the records of a move. */
         private void checkCopy(Model model) {
             StreamMachine source = machine(model);
-            TestingNode other = new TestingNode().start();
+            TestingSimNode other = new TestingSimNode().start();
             ByteWriter create = new ByteWriter(512).text("A").block(JetStreamJson.write(source.config()));
             // No generation, version or time of creation; importing.
             apply(
@@ -440,7 +440,7 @@ class SimulationTest {
                     .isEqualTo(StreamCopy.rest(source).get());
         }
 
-        private static void apply(TestingNode target, RecordType type, long stream, byte[] body) {
+        private static void apply(TestingSimNode target, RecordType type, long stream, byte[] body) {
             target.engine.context().propose(type, stream, body, Waiter.NOBODY);
             target.loop.runAll();
         }

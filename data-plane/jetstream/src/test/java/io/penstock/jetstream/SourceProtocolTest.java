@@ -2,11 +2,11 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.NatsHash;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** A source against an origin that the test plays by hand, as an older, slow or broken server would answer. */
 class SourceProtocolTest {
-    private final TestingNode node = new TestingNode().start();
-    private final TestingNode.Inbox api = node.inbox("far.API.>");
+    private final TestingSimNode node = new TestingSimNode().start();
+    private final TestingSimNode.Inbox api = node.inbox("far.API.>");
     private String deliver;
 
     @BeforeEach
@@ -33,7 +33,7 @@ class SourceProtocolTest {
     }
 
     private void accept(Message request) {
-        JsonNode config = TestingNode.json(request).get("config");
+        JsonNode config = TestingSimNode.json(request).get("config");
         deliver = config.get("deliver_subject").asText();
         answer(
                 request,
@@ -69,7 +69,7 @@ class SourceProtocolTest {
         node.loop.advance(SECOND / 4);
         Message request = api.take();
         accept(request);
-        return TestingNode.json(request).at("/config/opt_start_seq").asLong();
+        return TestingSimNode.json(request).at("/config/opt_start_seq").asLong();
     }
 
     @Test
@@ -97,7 +97,7 @@ class SourceProtocolTest {
     @Test
     void takesAConsumerOfItsOwnFromAServerThatIgnoresSourcing() {
         Message first = api.take();
-        String name = TestingNode.json(first).at("/config/name").asText();
+        String name = TestingSimNode.json(first).at("/config/name").asText();
         answer(first, "{'name':'" + name + "','config':{'deliver_subject':'old'},'delivered':{'stream_seq':5}}");
 
         assertThat(api.messages).hasSize(2);
@@ -122,8 +122,8 @@ class SourceProtocolTest {
 
     @Test
     void answersFlowControlAfterTheCommitAndOnlyOnItsSubjects() {
-        TestingNode.Inbox flow = node.inbox("$JS.FC.O.c.x");
-        TestingNode.Inbox other = node.inbox("orders.new");
+        TestingSimNode.Inbox flow = node.inbox("$JS.FC.O.c.x");
+        TestingSimNode.Inbox other = node.inbox("orders.new");
         accept(api.take());
         node.logOf("T").hold();
         deliver(5, 1);
@@ -202,7 +202,7 @@ class SourceProtocolTest {
         api.close();
         for (int ticksAway = 12; ticksAway < 16; ticksAway++) {
             node.loop.advance(ticksAway * SECOND / 4);
-            TestingNode.Inbox back = node.inbox("far.API.>");
+            TestingSimNode.Inbox back = node.inbox("far.API.>");
             node.loop.advance(SECOND / 4);
             assertThat(back.messages).hasSize(1);
             back.close();
@@ -211,7 +211,7 @@ class SourceProtocolTest {
 
     @Test
     void aMirrorPassesMessagesThatWereDeletedFromTheEndOfItsOrigin() {
-        TestingNode.Inbox near = node.inbox("near.API.>");
+        TestingSimNode.Inbox near = node.inbox("near.API.>");
         node.createStream("M", json("'mirror':{'name':'O','external':{'api':'near.API','deliver':'near.in'}}"));
         accept(near.take());
         deliver(1, 1);
@@ -230,7 +230,7 @@ class SourceProtocolTest {
         assertThat(Stored.payloads(node.stream("T"))).containsExactly("1");
         api.close();
         node.loop.advance(3 * SECOND);
-        TestingNode.Inbox back = node.inbox("far.API.>");
+        TestingSimNode.Inbox back = node.inbox("far.API.>");
         node.loop.advance(SECOND);
         assertThat(back.messages).hasSize(1);
     }

@@ -4,8 +4,8 @@ import static io.penstock.jetstream.Answers.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -21,7 +21,7 @@ class SourcingConsumerTest {
          "ack_policy":"none","ack_wait":79200000000000,"max_deliver":1,"flow_control":true,
          "idle_heartbeat":1000000000,"inactive_threshold":10000000000%s}}""";
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private Message mirror(String deliver, String more, String... headers) {
         return node.request("$JS.API.CONSUMER.CREATE.S", MIRROR.formatted(deliver, more), headers);
@@ -45,8 +45,8 @@ class SourcingConsumerTest {
     @Test
     void givesEachRequestOnALimitsStreamAConsumerThatIsNotListed() {
         fill("limits", 1);
-        JsonNode first = TestingNode.json(mirror("to.a", ""));
-        JsonNode second = TestingNode.json(mirror("to.b", ""));
+        JsonNode first = TestingSimNode.json(mirror("to.a", ""));
+        JsonNode second = TestingSimNode.json(mirror("to.b", ""));
         assertThat(first.get("name").asText())
                 .matches("JS_MIRROR_x-\\w{8}")
                 .isNotEqualTo(second.get("name").asText());
@@ -68,7 +68,7 @@ class SourcingConsumerTest {
         node.api("STREAM.DELETE.S", "");
         node.loop.advance(SECOND);
         fill("workqueue", 0);
-        assertThat(error(TestingNode.json(mirror("to.a", "", "Nats-Stream-Identity", identity))))
+        assertThat(error(TestingSimNode.json(mirror("to.a", "", "Nats-Stream-Identity", identity))))
                 .isEqualTo(10225);
     }
 
@@ -76,7 +76,7 @@ class SourcingConsumerTest {
     void removesFromAWorkQueueOnlyWhatFlowControlAcknowledges() {
         fill("workqueue", 1_500);
 
-        JsonNode config = TestingNode.json(mirror("to.a", "")).get("config");
+        JsonNode config = TestingSimNode.json(mirror("to.a", "")).get("config");
         assertThat(config.get("durable_name").asText()).isEqualTo("JS_MIRROR_x");
         assertThat(config.get("ack_policy").asText()).isEqualTo("flow_control");
         assertThat(config.at("/metadata/_nats.req.level").asText()).isEqualTo("4");
@@ -99,7 +99,7 @@ class SourcingConsumerTest {
 
         inbox.close();
         JsonNode again =
-                TestingNode.json(mirror("to.b", ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":1400"));
+                TestingSimNode.json(mirror("to.b", ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":1400"));
         assertThat(again.at("/delivered/stream_seq").asLong()).isEqualTo(1_200);
         assertThat(node.inbox("to.b").take().reply()).startsWith("$JS.ACK.S.JS_MIRROR_x.1.1201.1.");
     }
@@ -170,7 +170,7 @@ class SourcingConsumerTest {
                 .forEach(i -> node.send("$JS.API.CONSUMER.CREATE.S", replies.subject, MIRROR.formatted("to", "")));
         node.loop.runAll();
         assertThat(replies.messages)
-                .filteredOn(m -> error(TestingNode.json(m)) == 10026)
+                .filteredOn(m -> error(TestingSimNode.json(m)) == 10026)
                 .hasSize(6);
         assertThat(node.stream("S").machine().consumers()).hasSize(64);
     }
@@ -213,7 +213,7 @@ class SourcingConsumerTest {
         node.loop.advance(60 * SECOND);
         node.publish("s.a", "missed");
         changeToInterest();
-        assertThat(error(TestingNode.json(mirror("to.c", metadata(copy))))).isZero();
+        assertThat(error(TestingSimNode.json(mirror("to.c", metadata(copy))))).isZero();
         assertThat(node.inbox("to.c").take().payload()).isEqualTo("missed");
     }
 

@@ -2,10 +2,10 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
@@ -56,7 +56,7 @@ class SourcingSimulationTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final TestingFaults faults;
         private final Random random;
 
@@ -71,7 +71,7 @@ class SourcingSimulationTest {
         private int values;
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
         }
@@ -123,7 +123,8 @@ class SourcingSimulationTest {
                 case 17 -> faults.crash();
                 case 18, 19, 20 -> faults.restart();
                 case 21 -> faults.isolate();
-                case 22 -> nodes.cluster.disturb(random.nextBoolean() ? TestingNodes.GROUP : TestingNodes.OTHER);
+                case 22 ->
+                    nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 23 -> faults.compare();
                 case 24 -> faults.late();
                 default -> faults.move(List.copyOf(STREAMS.keySet()).get(random.nextInt(STREAMS.size())));
@@ -138,7 +139,7 @@ class SourcingSimulationTest {
                 Message answer = nodes.request(SECOND, subject, payload, withId);
                 faults.bury();
                 if (answer != null && !answer.payload().isEmpty()) {
-                    assertThat(error(TestingNode.json(answer)))
+                    assertThat(error(TestingSimNode.json(answer)))
                             .as(answer.payload())
                             .isZero();
                     return;

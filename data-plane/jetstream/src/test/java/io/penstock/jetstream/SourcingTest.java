@@ -2,7 +2,7 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Mirrors and sources of streams on the same node. */
 class SourcingTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private void publish(String subject, String... payloads) {
         for (String payload : payloads) {
@@ -101,7 +101,7 @@ class SourcingTest {
         node.create("O", "");
         node.create("A", "'sources':[{'name':'O'}]");
         node.create("B", "'sources':[{'name':'A'}],'republish':{'src':'O','dest':'seen'}");
-        TestingNode.Inbox seen = node.inbox("seen");
+        TestingSimNode.Inbox seen = node.inbox("seen");
         publish("O", "1");
         assertThat(seen.take().headers())
                 .containsOnlyOnce("Nats-Stream-Source")
@@ -279,7 +279,7 @@ class SourcingTest {
         twoSeconds();
         assertThat(stall("M")).isEqualTo("account_limit");
         assertThat(node.payloads("M")).hasSize(9);
-        node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
+        node.hosts.enable("A", node.client, TestingSimNode.UNLIMITED);
         twoSeconds();
         assertThat(node.payloads("M")).hasSize(20);
     }
@@ -351,7 +351,7 @@ class SourcingTest {
         node.publish("$KV.a.gone", "", "KV-Operation", "PURGE", "Nats-Rollup", "sub");
         assertThat(node.payloads("KV_b")).containsExactly("v", "");
         node.api("STREAM.DELETE.KV_a", "");
-        TestingNode.Message value = node.request("$JS.API.DIRECT.GET.KV_a.$KV.a.k", "");
+        TestingSimNode.Message value = node.request("$JS.API.DIRECT.GET.KV_a.$KV.a.k", "");
         assertThat(value.payload()).isEqualTo("v");
         assertThat(value.header("Nats-Stream")).isEqualTo("KV_b");
         assertThat(node.request("$JS.API.DIRECT.GET.KV_b.$KV.a.k", "").status()).isEqualTo("503");
@@ -433,10 +433,10 @@ class SourcingTest {
         node.create("O", "'allow_msg_schedules':true");
         publish("O", "secret");
         TestingInternalClient other = new TestingInternalClient("B");
-        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingSimNode.UNLIMITED);
         node.loop.runAll();
         List<Integer> errors = new ArrayList<>();
-        other.subscribe("in", answer -> errors.add(error(TestingNode.json(TestingNode.Message.of(answer)))));
+        other.subscribe("in", answer -> errors.add(error(TestingSimNode.json(TestingSimNode.Message.of(answer)))));
         other.publish(
                 "$JS.API.STREAM.CREATE.M",
                 null,

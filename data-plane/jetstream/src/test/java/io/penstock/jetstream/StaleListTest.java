@@ -53,7 +53,7 @@ class StaleListTest {
     }
 
     private JsonNode stale() {
-        return TestingNode.json(cluster.request(
+        return TestingSimNode.json(cluster.request(
                 cluster.router, 5 * SECOND, "$JS.API.STREAM.LIST", "", "Penstock-Consistency", "stale"));
     }
 

@@ -4,7 +4,7 @@ import static io.penstock.jetstream.TestingRegions.SECOND;
 import static io.penstock.jetstream.TestingRegions.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.protocol.jetstream.ProducerHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -474,7 +474,7 @@ class StandbyHandOverTest extends TestingFailover {
                         "Nats-Schedule-Target",
                         prefix + "fired");
                 for (int i = 0; i < count; i++) {
-                    byte[] headers = TestingNode.headers("Nats-Msg-Id", id + i, "Nats-TTL", "60s");
+                    byte[] headers = TestingSimNode.headers("Nats-Msg-Id", id + i, "Nats-TTL", "60s");
                     west.client.publish(prefix + "a", null, headers, new byte[bytes]);
                     regions.run(SECOND / 10_000);
                 }

@@ -1,11 +1,11 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
@@ -88,7 +88,7 @@ class StandbyModelTest {
     }
 
     private static final class Run {
-        private final TestingNodes nodes;
+        private final TestingSimCluster nodes;
         private final TestingFaults faults;
         private final Random random;
         private final String kind;
@@ -105,7 +105,7 @@ class StandbyModelTest {
         private int count;
 
         Run(int seed) {
-            nodes = new TestingNodes(seed);
+            nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
             kind = KINDS.get(seed % KINDS.size());
@@ -396,7 +396,8 @@ class StandbyModelTest {
                 case 4 -> faults.crash();
                 case 5, 6, 7, 8, 9 -> faults.restart();
                 case 10 -> faults.isolate();
-                case 11 -> nodes.cluster.disturb(random.nextBoolean() ? TestingNodes.GROUP : TestingNodes.OTHER);
+                case 11 ->
+                    nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 12 -> faults.compare();
                 default -> faults.move(random.nextBoolean() ? "S" : "M");
             }

@@ -96,7 +96,7 @@ class StandbySafetyTest extends TestingFailover {
 
     @Test
     void aMemoryOriginThatMovesKeepsItsStandby() {
-        TestingNodes nodes = new TestingNodes(1);
+        TestingSimCluster nodes = new TestingSimCluster(1);
         nodes.create("S", "'subjects':['s.>'],'storage':'memory'".replace('\'', '"'));
         nodes.create("M", mirrorOf("S").replace('\'', '"'));
         // The stream takes its identity from the start of a node that is younger than it.

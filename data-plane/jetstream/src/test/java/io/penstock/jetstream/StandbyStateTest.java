@@ -5,7 +5,7 @@ import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -413,7 +413,7 @@ class StandbyStateTest extends TestingFailover {
         west.stream("S", "'subjects':['s.>'],'allow_msg_ttl':true,'max_msgs_per_subject':1");
         for (int i = 0; i < size; i++) {
             // Every other message is replaced, and the larger state takes several records.
-            byte[] headers = TestingNode.headers("Nats-Msg-Id", "x".repeat(200) + i, "Nats-TTL", "1h");
+            byte[] headers = TestingSimNode.headers("Nats-Msg-Id", "x".repeat(200) + i, "Nats-TTL", "1h");
             west.client.publish("s." + i / 2, null, headers, new byte[1]);
             regions.loop.runAll();
         }

@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.OTHER;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.OTHER;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.group.LargeAnswers;
@@ -23,7 +23,7 @@ class StatePartsTest {
     private static final String ID = "x".repeat(60_000);
     private static final int IDS = 60;
 
-    private final TestingNodes nodes = new TestingNodes(11);
+    private final TestingSimCluster nodes = new TestingSimCluster(11);
 
     /** The number of each part that was asked for. */
     private final List<Long> asked = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.GROUP;
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.GROUP;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Requests to let another replica lead. */
 class StepDownTest {
-    private final TestingNodes nodes = new TestingNodes(5);
+    private final TestingSimCluster nodes = new TestingSimCluster(5);
 
     @BeforeEach
     void create() {

@@ -37,7 +37,7 @@ class StreamMemoryTest {
             client.publish(
                     this == SUBJECTS ? "S." + unique : "S.k",
                     reply,
-                    this == MESSAGE_IDS ? TestingNode.headers("Nats-Msg-Id", unique) : TestingNode.headers(),
+                    this == MESSAGE_IDS ? TestingSimNode.headers("Nats-Msg-Id", unique) : TestingSimNode.headers(),
                     new byte[this == MEMORY_STREAM ? 1_000 : 1]);
         }
     }
@@ -46,7 +46,7 @@ class StreamMemoryTest {
     private static String fill(Growth growth, InternalClient client, Runnable run) {
         List<JsonNode> refusals = new ArrayList<>();
         client.subscribe("acks", m -> {
-            JsonNode ack = TestingNode.json(TestingNode.Message.of(m));
+            JsonNode ack = TestingSimNode.json(TestingSimNode.Message.of(m));
             if (ack.has("error")) {
                 refusals.add(ack);
             }
@@ -62,8 +62,8 @@ class StreamMemoryTest {
         return refusals.getFirst().at("/error/description").asText();
     }
 
-    private static TestingNode node() {
-        TestingNode node = new TestingNode();
+    private static TestingSimNode node() {
+        TestingSimNode node = new TestingSimNode();
         node.options = JetStreamOptions.builder(Path.of("unused"), "n1")
                 .memoryBudget(BUDGET)
                 .build();
@@ -73,7 +73,7 @@ class StreamMemoryTest {
     @ParameterizedTest
     @EnumSource(Growth.class)
     void onOneNode(Growth growth) {
-        TestingNode node = node();
+        TestingSimNode node = node();
         node.createStream("S", "\"subjects\":[\"S.>\"]," + growth.config);
         assertThat(fill(growth, node.client, node.loop::runAll)).contains(REASON);
         TestingAccount other = new TestingAccount(node, "B");
@@ -102,7 +102,7 @@ class StreamMemoryTest {
                 .hosts()
                 .control()
                 .loop()
-                .execute(() -> member.host.hosts().enable("B", other.client(name), TestingNode.UNLIMITED)));
+                .execute(() -> member.host.hosts().enable("B", other.client(name), TestingSimNode.UNLIMITED)));
         // A memory stream with replicas is kept in files.
         assertThat(error(cluster.create("S", growth == Growth.MEMORY_STREAM ? 1 : 3, growth.config)))
                 .isZero();
@@ -110,7 +110,7 @@ class StreamMemoryTest {
         assertThat(fill(growth, cluster.client, () -> cluster.nodes.run(SECOND / 100)))
                 .contains(REASON);
         cluster.nodes.run(3 * SECOND);
-        assertThat(TestingNode.json(cluster.request(other, 5 * SECOND, "O", "x"))
+        assertThat(TestingSimNode.json(cluster.request(other, 5 * SECOND, "O", "x"))
                         .get("seq")
                         .asInt())
                 .isEqualTo(1);
@@ -125,7 +125,7 @@ class StreamMemoryTest {
 
     @Test
     void aKeyCanStillBeDeleted() {
-        TestingNode node = node();
+        TestingSimNode node = node();
         node.createStream("KV_b", "\"subjects\":[\"S.>\"],\"max_msgs_per_subject\":1,\"storage\":\"memory\"");
         node.publish("S.k", "v");
         node.hosts.accounts().get("A").memory().charge(BUDGET);
@@ -135,7 +135,7 @@ class StreamMemoryTest {
 
     @Test
     void aRestoreIsRefusedAtItsBeginning() {
-        TestingNode node = node();
+        TestingSimNode node = node();
         node.hosts.accounts().get("A").memory().charge(BUDGET);
         JsonNode answer = node.api("STREAM.RESTORE.R", "{\"config\":{\"name\":\"R\"},\"state\":{}}");
         assertThat(answer.at("/error/description").asText()).contains(REASON);
@@ -143,13 +143,13 @@ class StreamMemoryTest {
 
     @Test
     void batchesAreRefusedToo() {
-        TestingNode node = node();
+        TestingSimNode node = node();
         node.createStream("S", "\"allow_atomic\":true,\"storage\":\"memory\"");
         JsonNode answer = null;
         for (int n = 1; n < 300 && answer == null; n++) {
-            TestingNode.Message reply =
+            TestingSimNode.Message reply =
                     node.request("S", "x".repeat(10_000), "Nats-Batch-Id", "b", "Nats-Batch-Sequence", "" + n);
-            answer = reply.payload().isEmpty() ? null : TestingNode.json(reply);
+            answer = reply.payload().isEmpty() ? null : TestingSimNode.json(reply);
         }
         assertThat(answer.at("/error/description").asText()).contains(REASON);
     }

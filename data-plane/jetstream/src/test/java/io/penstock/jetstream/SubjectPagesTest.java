@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SubjectPagesTest {
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     private void fill(String... subjects) {
         node.createStream("S", "\"subjects\":[\"s.>\"]");

@@ -5,29 +5,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A further account on a {@link TestingNode}. */
+/** A further account on a {@link TestingSimNode}. */
 final class TestingAccount {
 
     final TestingInternalClient client;
-    private final TestingNode node;
+    private final TestingSimNode node;
     private int inboxes;
 
-    TestingAccount(TestingNode node, String name) {
+    TestingAccount(TestingSimNode node, String name) {
         this.node = node;
         this.client = new TestingInternalClient(name);
-        node.hosts.enable(name, client, TestingNode.UNLIMITED);
+        node.hosts.enable(name, client, TestingSimNode.UNLIMITED);
         node.loop.runAll();
     }
 
     /** The first reply, or null. */
     JsonNode request(String subject, String payload) {
-        List<TestingNode.Message> replies = new ArrayList<>();
+        List<TestingSimNode.Message> replies = new ArrayList<>();
         String inbox = "_INBOX." + ++inboxes;
-        var subscription = client.subscribe(inbox, m -> replies.add(TestingNode.Message.of(m)));
-        client.publish(subject, inbox, TestingNode.headers(), payload.getBytes(StandardCharsets.UTF_8));
+        var subscription = client.subscribe(inbox, m -> replies.add(TestingSimNode.Message.of(m)));
+        client.publish(subject, inbox, TestingSimNode.headers(), payload.getBytes(StandardCharsets.UTF_8));
         node.loop.runAll();
         subscription.close();
-        return replies.isEmpty() ? null : TestingNode.json(replies.getFirst());
+        return replies.isEmpty() ? null : TestingSimNode.json(replies.getFirst());
     }
 
     JsonNode api(String subject, String body) {

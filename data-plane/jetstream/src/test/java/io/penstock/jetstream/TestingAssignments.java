@@ -11,7 +11,7 @@ final class TestingAssignments {
     long index;
 
     /** Describes the assignments and each replica, for a failure message. */
-    String describe(Collection<TestingNodes.Node> nodes) {
+    String describe(Collection<TestingSimCluster.Node> nodes) {
         StringBuilder out = new StringBuilder();
         streams.values()
                 .forEach(a -> out.append("\n" + a.stream() + " in " + a.group() + " to " + a.target() + " generation "

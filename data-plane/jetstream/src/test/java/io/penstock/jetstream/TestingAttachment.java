@@ -44,7 +44,7 @@ final class TestingAttachment implements SessionListener {
     }
 
     static MqttMessage message(String subject, String payload) {
-        return new MqttMessage(subject, TestingNode.headers("Nmqtt-Pub", "1"), payload.getBytes(UTF_8));
+        return new MqttMessage(subject, TestingSimNode.headers("Nmqtt-Pub", "1"), payload.getBytes(UTF_8));
     }
 
     void await(BooleanSupplier condition) {

@@ -60,7 +60,7 @@ final class TestingDevice {
     }
 
     private MqttMessage message(String payload, int qos) {
-        return new MqttMessage("t." + name, TestingNode.headers(MqttHeaders.QOS, "" + qos), payload.getBytes(UTF_8));
+        return new MqttMessage("t." + name, TestingSimNode.headers(MqttHeaders.QOS, "" + qos), payload.getBytes(UTF_8));
     }
 
     /** Leaves any earlier connection open, so that this one takes it over. */

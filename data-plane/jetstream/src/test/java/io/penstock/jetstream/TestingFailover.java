@@ -5,9 +5,9 @@ import static io.penstock.jetstream.TestingRegions.SECOND;
 import static io.penstock.jetstream.TestingRegions.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.StreamMachine;
 import java.util.List;
 

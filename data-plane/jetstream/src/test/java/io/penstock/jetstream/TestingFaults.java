@@ -1,9 +1,9 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.TestingSimCluster.Node;
 import io.penstock.storage.archive.TestingObjects;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** The faults that simulations play against {@link TestingNodes}. At most one node is down or cut off at a time. */
+/** The faults that simulations play against {@link TestingSimCluster}. At most one node is down or cut off at a time. */
 final class TestingFaults {
     private static final long MILLI = 1_000_000L;
 
-    private final TestingNodes nodes;
+    private final TestingSimCluster nodes;
     private final Random random;
 
     /** Null unless the run archives its streams. */
@@ -25,7 +25,7 @@ final class TestingFaults {
     private boolean dangerous;
     private String cutOff;
 
-    TestingFaults(TestingNodes nodes) {
+    TestingFaults(TestingSimCluster nodes) {
         this.nodes = nodes;
         this.random = nodes.cluster.random();
         nodes.cluster.onPersist((node, what) -> dangerous && allUp() && cutOff == null && random.nextInt(60) == 0);
@@ -181,7 +181,7 @@ final class TestingFaults {
     }
 
     void move(String stream) {
-        String[] groups = {TestingNodes.GROUP, TestingNodes.OTHER, "solo:n1", "solo:n3"};
+        String[] groups = {TestingSimCluster.GROUP, TestingSimCluster.OTHER, "solo:n1", "solo:n3"};
         String target = groups[random.nextInt(groups.length)];
         // To where it is means to stay.
         nodes.move(stream, target.equals(nodes.group(stream)) ? "" : target);

@@ -18,7 +18,7 @@ final class TestingInternalClient implements InternalClient {
 
     private final String account;
     /** What went to the system account, each with the end of its subject. */
-    final List<TestingNode.Message> systemEvents = new ArrayList<>();
+    final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
 
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
@@ -103,7 +103,7 @@ final class TestingInternalClient implements InternalClient {
 
     @Override
     public void publishSystemEvent(String suffix, byte[] payload) {
-        systemEvents.add(TestingNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+        systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
     }
 
     int subscriptions() {

@@ -9,7 +9,7 @@ import io.penstock.consensus.Checkpointed;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.assignment.GroupAssignment;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -142,7 +142,7 @@ final class TestingMembers {
             hosts.control().loop().execute(() -> {
                 var _ = cluster.start().thenRun(() -> {
                     hosts.serve();
-                    hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
+                    hosts.enable("A", router.client(name), TestingSimNode.UNLIMITED);
                 });
             });
             cluster.serveSystem(system.client(name));
@@ -436,7 +436,7 @@ final class TestingMembers {
         List<Message> answers = new ArrayList<>();
         InternalClient asking = of.client("outside");
         var subscription = asking.subscribe(inbox, m -> answers.add(Message.of(m)));
-        asking.publish(subject, inbox, TestingNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
+        asking.publish(subject, inbox, TestingSimNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
         long end = nodes.now() + nanos;
         while (answers.isEmpty() && nodes.now() < end) {
             nodes.run(SECOND / 1000);
@@ -447,11 +447,11 @@ final class TestingMembers {
 
     /** An answer of the API, or null when none comes within 5 s. */
     JsonNode api(String subject, String body) {
-        return TestingNode.json(request(router, 5 * SECOND, "$JS.API." + subject, body));
+        return TestingSimNode.json(request(router, 5 * SECOND, "$JS.API." + subject, body));
     }
 
     JsonNode system(String subject, String body) {
-        return TestingNode.json(request(system, 5 * SECOND, "$JS.API." + subject, body));
+        return TestingSimNode.json(request(system, 5 * SECOND, "$JS.API." + subject, body));
     }
 
     JsonNode create(String name, int replicas, String more) {
@@ -464,7 +464,7 @@ final class TestingMembers {
     /** Publishes once; null when there is no acknowledgement. */
     JsonNode publish(String subject, String payload, String id) {
         Message ack = request(router, SECOND, subject, payload, "Nats-Msg-Id", id);
-        return ack == null || ack.payload().isEmpty() ? null : TestingNode.json(ack);
+        return ack == null || ack.payload().isEmpty() ? null : TestingSimNode.json(ack);
     }
 
     /** Publishes 60 bytes until there is an answer; its error, 0 when they were stored. */
@@ -514,10 +514,10 @@ final class TestingMembers {
         String inbox = "_INBOX." + ++inboxes;
         List<JsonNode> answers = new ArrayList<>();
         InternalClient asking = router.client("outside");
-        var subscription = asking.subscribe(inbox, m -> answers.add(TestingNode.json(Message.of(m))));
+        var subscription = asking.subscribe(inbox, m -> answers.add(TestingSimNode.json(Message.of(m))));
         for (String name : names) {
             byte[] body = consumer(stream, name, "").getBytes(StandardCharsets.UTF_8);
-            asking.publish("$JS.API.CONSUMER.CREATE." + stream + "." + name, inbox, TestingNode.headers(), body);
+            asking.publish("$JS.API.CONSUMER.CREATE." + stream + "." + name, inbox, TestingSimNode.headers(), body);
         }
         nodes.run(SECOND);
         subscription.close();

@@ -1,20 +1,20 @@
 package io.penstock.jetstream;
 
-import static io.penstock.jetstream.TestingNodes.SECOND;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Carries the questions that {@link TestingNodes} ask each other. */
+/** Carries the questions that {@link TestingSimCluster} ask each other. */
 final class TestingQuestions {
-    private final TestingNodes nodes;
+    private final TestingSimCluster nodes;
 
     /** Changes each question on its way. */
     UnaryOperator<byte[]> rewrite = UnaryOperator.identity();
 
-    TestingQuestions(TestingNodes nodes) {
+    TestingQuestions(TestingSimCluster nodes) {
         this.nodes = nodes;
     }
 

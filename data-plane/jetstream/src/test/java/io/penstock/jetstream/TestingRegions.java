@@ -10,7 +10,7 @@ import io.penstock.consensus.Checkpointed;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.api.catalog.StandaloneCatalog;
 import io.penstock.jetstream.api.catalog.StandaloneStreams;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -40,7 +40,7 @@ final class TestingRegions {
     final TestingGateways gateways = new TestingGateways(loop);
     private final List<String> names;
     private final List<Region> regions = new ArrayList<>();
-    private JetStreamLimits limits = TestingNode.UNLIMITED;
+    private JetStreamLimits limits = TestingSimNode.UNLIMITED;
     private int inboxes;
     private int starts;
 
@@ -144,7 +144,7 @@ final class TestingRegions {
         }
 
         Client connect(String account) {
-            hosts.enable(account, gateways.client(name, account), TestingNode.UNLIMITED);
+            hosts.enable(account, gateways.client(name, account), TestingSimNode.UNLIMITED);
             return new Client(gateways.client(name, account));
         }
 
@@ -194,7 +194,7 @@ final class TestingRegions {
             client.publish(
                     subject,
                     inbox,
-                    TestingNode.headers(headers),
+                    TestingSimNode.headers(headers),
                     body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
             return replies;
         }
@@ -214,7 +214,7 @@ final class TestingRegions {
         JsonNode json(String subject, String body, String... headers) {
             Message reply = request(subject, body, headers);
             assertThat(reply).as("a reply to " + subject).isNotNull();
-            return TestingNode.json(reply);
+            return TestingSimNode.json(reply);
         }
 
         JsonNode api(String subject, String body) {

@@ -18,7 +18,7 @@ final class TestingRouter {
     private record Watch(String node, String subject, InternalClient.InterestWatcher watcher) {}
 
     /** What went to the system account, each with the end of its subject. */
-    final List<TestingNode.Message> systemEvents = new ArrayList<>();
+    final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
 
     /** Sees each message in the turn that sends it, and may lose it. */
     interface Link {
@@ -174,7 +174,7 @@ final class TestingRouter {
 
         @Override
         public void publishSystemEvent(String suffix, byte[] payload) {
-            systemEvents.add(TestingNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+            systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
         }
     }
 }

@@ -95,7 +95,7 @@ final class TestingSender {
                 new TestingMessage(
                         subject,
                         "_INBOX.sender",
-                        TestingNode.headers(headers),
+                        TestingSimNode.headers(headers),
                         payload.getBytes(StandardCharsets.UTF_8)));
         sent.add(request);
         if (!followLeader()) {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.storage.disk.Disk;
 import java.lang.reflect.InvocationHandler;
@@ -37,7 +37,7 @@ final class TestingServer implements AutoCloseable {
     TestingServer(JetStreamOptions options) {
         jetStream = JetStream.start(options, listener -> {
             accounts = listener;
-            listener.accountEnabled("A", client, TestingNode.UNLIMITED);
+            listener.accountEnabled("A", client, TestingSimNode.UNLIMITED);
         });
         jetStream.serveSystem(system);
         // Waits for the loop, which has enabled the account by then.
@@ -64,7 +64,7 @@ final class TestingServer implements AutoCloseable {
         BlockingQueue<Message> replies = new LinkedBlockingQueue<>();
         String inbox = "_INBOX." + ++inboxes;
         from.subscribe(inbox, message -> replies.add(Message.of(message)));
-        from.publish(subject, inbox, TestingNode.headers(headers), payload.getBytes(UTF_8));
+        from.publish(subject, inbox, TestingSimNode.headers(headers), payload.getBytes(UTF_8));
         return replies;
     }
 
@@ -77,12 +77,12 @@ final class TestingServer implements AutoCloseable {
     }
 
     JsonNode request(String subject, String payload) throws InterruptedException {
-        return TestingNode.json(next(send(subject, payload)));
+        return TestingSimNode.json(next(send(subject, payload)));
     }
 
     /** Purges an account as a client of the system account does. */
     JsonNode purgeAccount(String account) throws InterruptedException {
-        return TestingNode.json(next(sendAsSystem("ACCOUNT.PURGE." + account, "")));
+        return TestingSimNode.json(next(sendAsSystem("ACCOUNT.PURGE." + account, "")));
     }
 
     /** Sends a request of the API as the system account. */

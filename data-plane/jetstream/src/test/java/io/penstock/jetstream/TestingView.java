@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 final class TestingView implements Assignments {
     final Map<String, StreamAssignment> streams;
     final GroupHost host;
-    private final TestingNodes nodes;
+    private final TestingSimCluster nodes;
     private final String node;
     private long index;
 
-    TestingView(TestingNodes nodes, String node, GroupHost host) {
+    TestingView(TestingSimCluster nodes, String node, GroupHost host) {
         this.host = host;
         this.nodes = nodes;
         this.node = node;
@@ -52,7 +52,7 @@ final class TestingView implements Assignments {
 
     private void take(long number, Runnable change) {
         if (nodes.router.isCutOff(node) || index + 1 < number) {
-            host.loop().schedule(TestingNodes.SECOND / 20, () -> take(number, change));
+            host.loop().schedule(TestingSimCluster.SECOND / 20, () -> take(number, change));
         } else {
             index = number;
             change.run();
@@ -68,7 +68,7 @@ final class TestingView implements Assignments {
         if (nodes.router.isCutOff(node) || index >= wanted) {
             done.accept(index >= wanted);
         } else {
-            host.loop().schedule(TestingNodes.SECOND / 100, () -> awaitIndex(wanted, done));
+            host.loop().schedule(TestingSimCluster.SECOND / 100, () -> awaitIndex(wanted, done));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.penstock.jetstream;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.TestingNode.Inbox;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;
@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A client of one pull consumer on a {@link TestingNode}. */
-record TestingWorker(TestingNode node, String stream, String consumer) {
+/** A client of one pull consumer on a {@link TestingSimNode}. */
+record TestingWorker(TestingSimNode node, String stream, String consumer) {
     static final long SECOND = 1_000_000_000L;
 
     /** The messages that are there now. */

@@ -99,7 +99,7 @@ class UsageChurnTest {
 
     private JsonNode answered(String name) {
         JsonNode info = cluster.api("STREAM.INFO." + name, "");
-        return info == null ? TestingNode.json(new TestingNode.Message("", "", "", "{}")) : info;
+        return info == null ? TestingSimNode.json(new TestingSimNode.Message("", "", "", "{}")) : info;
     }
 
     /** How many messages the account may store, all others gone. */

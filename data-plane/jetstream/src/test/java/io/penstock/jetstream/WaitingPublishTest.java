@@ -2,12 +2,12 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
-import static io.penstock.jetstream.TestingNodes.SECOND;
 import static io.penstock.jetstream.TestingSchemas.integers;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.Restriction;
-import io.penstock.jetstream.TestingNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.group.DiskSpace;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a publish repeats after a wait, and what it does only once. In virtual time. */
 class WaitingPublishTest {
-    private final TestingNode node = new TestingNode();
+    private final TestingSimNode node = new TestingSimNode();
     private boolean logIsBehind;
     private Inbox acks;
 
@@ -50,7 +50,9 @@ class WaitingPublishTest {
     private List<Integer> errorsAfterTheWait() {
         logIsBehind = false;
         node.loop.advance(SECOND);
-        return acks.messages.stream().map(ack -> error(TestingNode.json(ack))).toList();
+        return acks.messages.stream()
+                .map(ack -> error(TestingSimNode.json(ack)))
+                .toList();
     }
 
     @Test
@@ -76,7 +78,7 @@ class WaitingPublishTest {
     void aLaterRestrictionAppliesToAMessageThatWaitsForTheLog() {
         sendAndWaitForTheLog("s.a", "1");
         Restriction restriction = Restriction.of(List.of("penstock-restriction:block_growth:payment_overdue"));
-        node.hosts.enable("A", node.client, TestingNode.UNLIMITED.withPlan(false, restriction));
+        node.hosts.enable("A", node.client, TestingSimNode.UNLIMITED.withPlan(false, restriction));
 
         assertThat(errorsAfterTheWait()).containsExactly(10002);
         assertThat(Stored.payloads(node.stream("S"))).isEmpty();
@@ -104,7 +106,7 @@ class WaitingPublishTest {
         west.ok("STREAM.SCHEMAS.SET.S", integers(1));
         regions.run(2 * SECOND);
         logIsBehind = true;
-        List<TestingNode.Message> answers = west.send("s.a", "1");
+        List<TestingSimNode.Message> answers = west.send("s.a", "1");
         regions.run(SECOND);
         east.send("$JS.API.STREAM.PROMOTE.M", "");
         regions.run(10 * SECOND);
@@ -112,7 +114,7 @@ class WaitingPublishTest {
 
         logIsBehind = false;
         regions.run(SECOND);
-        assertThat(answers).extracting(TestingNode.Message::status).containsExactly("503");
+        assertThat(answers).extracting(TestingSimNode.Message::status).containsExactly("503");
     }
 
     @Test

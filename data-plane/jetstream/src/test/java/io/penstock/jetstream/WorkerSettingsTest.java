@@ -3,14 +3,14 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingWorker.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The leader's side of nak delays and held messages, and its count of unread messages that expired. */
 class WorkerSettingsTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
     private final TestingWorker worker = new TestingWorker(node, "S", "c");
 
     @BeforeEach

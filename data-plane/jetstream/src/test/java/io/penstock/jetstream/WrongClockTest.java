@@ -17,7 +17,7 @@ class WrongClockTest {
     static final long HOUR = 60 * MINUTE;
     static final long DAY = 24 * HOUR;
 
-    private final TestingNode node = new TestingNode().start();
+    private final TestingSimNode node = new TestingSimNode().start();
 
     static long lastTime(JsonNode info) {
         return ChronoUnit.NANOS.between(
@@ -153,7 +153,7 @@ class WrongClockTest {
         watchClock();
         create("S", "");
         node.publish("S", "m");
-        TestingNode.Inbox delivered = node.inbox("out");
+        TestingSimNode.Inbox delivered = node.inbox("out");
         Instant until = Instant.EPOCH.plusNanos(node.loop.now() + DAY);
         node.createConsumer("S", "c", "\"deliver_subject\":\"out\",\"pause_until\":\"" + until + "\"");
         node.loop.setWallClockWrong(7 * DAY);

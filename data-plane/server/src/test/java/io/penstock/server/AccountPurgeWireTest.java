@@ -2,7 +2,7 @@ package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class AccountPurgeWireTest {
     @TempDir
     private Path directory;
 
-    private static Client connect(TestingNode node, String user) throws IOException {
+    private static Client connect(TestingNodeProcess node, String user) throws IOException {
         return node.connect(",\"user\":\"" + user + "\",\"pass\":\"" + user + "\"");
     }
 
@@ -45,7 +45,7 @@ class AccountPurgeWireTest {
                   B { jetstream: enabled, users: [ { user: b, password: b } ] }
                 }
                 """.formatted(directory.resolve("store")));
-        try (TestingNode node = TestingNode.start(directory, "-c", file.toString());
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-c", file.toString());
                 Client a = connect(node, "a");
                 Client b = connect(node, "b");
                 Client system = connect(node, "sys")) {

@@ -3,7 +3,7 @@ package io.penstock.server;
 import static io.penstock.server.TestingClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,19 +36,19 @@ class ArchiveIdentityWireTest {
         return "archive { dir: \"%s\", %s }".formatted(directory.resolve("mount/archive"), more);
     }
 
-    private TestingNode start(String name, String store) throws IOException {
-        return TestingNode.start(directory, "-c", configure(name, store, archive("")))
+    private TestingNodeProcess start(String name, String store) throws IOException {
+        return TestingNodeProcess.start(directory, "-c", configure(name, store, archive("")))
                 .allowError(REFUSAL);
     }
 
-    private static void publish(TestingNode node) throws IOException {
+    private static void publish(TestingNodeProcess node) throws IOException {
         try (Client client = node.connect("")) {
             client.request("$JS.API.STREAM.CREATE.S", STREAM);
             assertThat(client.request("S", "x".repeat(1200))).doesNotContain("error");
         }
     }
 
-    private static void awaitArchived(TestingNode node, int messages) throws IOException {
+    private static void awaitArchived(TestingNodeProcess node, int messages) throws IOException {
         try (Client client = node.connect("")) {
             eventually()
                     .untilAsserted(() -> assertThat(client.request("$JS.API.STREAM.INFO.S", ""))
@@ -60,7 +60,7 @@ class ArchiveIdentityWireTest {
         }
     }
 
-    private static String awaitRefusal(TestingNode node) throws Exception {
+    private static String awaitRefusal(TestingNodeProcess node) throws Exception {
         eventually().until(() -> node.get("healthz").statusCode() == 503);
         assertThat(node.get("healthz?joined=1").statusCode()).isEqualTo(200);
         return node.json("healthz").get("error").asText();
@@ -72,14 +72,14 @@ class ArchiveIdentityWireTest {
         }
     }
 
-    private static void stop(TestingNode node) {
+    private static void stop(TestingNodeProcess node) {
         node.terminate();
         node.awaitExit();
     }
 
     @Test
     void refusesWhatIsNotItsArchiveUntilItIsBackOrAdopted() throws Exception {
-        try (TestingNode node = start("n1", "live")) {
+        try (TestingNodeProcess node = start("n1", "live")) {
             publish(node);
             awaitArchived(node, 1);
             stop(node);
@@ -94,7 +94,7 @@ class ArchiveIdentityWireTest {
         }
 
         Files.move(directory.resolve("mount"), directory.resolve("away"));
-        try (TestingNode node = start("n1", "live")) {
+        try (TestingNodeProcess node = start("n1", "live")) {
             publish(node);
             assertThat(awaitRefusal(node)).contains("it is missing", "this store of node n1 archived to");
             assertThat(directory.resolve("mount")).doesNotExist();
@@ -104,11 +104,11 @@ class ArchiveIdentityWireTest {
         }
 
         List<Path> before = files("mount");
-        try (TestingNode node = start("n2", "foreign")) {
+        try (TestingNodeProcess node = start("n2", "foreign")) {
             publish(node);
             assertThat(awaitRefusal(node)).contains("belongs to node n1, and this store to node n2");
         }
-        try (TestingNode node = start("n1", "older")) {
+        try (TestingNodeProcess node = start("n1", "older")) {
             publish(node);
             String refusal = awaitRefusal(node);
             assertThat(refusal).contains("was written by a newer copy of this store");
@@ -126,7 +126,7 @@ class ArchiveIdentityWireTest {
         }
 
         String clustered = configure("n1", "live", "}\ncluster { name: C, listen: \"127.0.0.1:-1\"");
-        assertThat(TestingNode.run(directory, "-c", clustered).toString())
+        assertThat(TestingNodeProcess.run(directory, "-c", clustered).toString())
                 .contains("this store uses the archive at", "but none is configured");
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,16 +29,16 @@ class ArchiveRestoreWireTest {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    private TestingNode start() throws IOException {
+    private TestingNodeProcess start() throws IOException {
         Path configuration = Files.writeString(directory.resolve("node.conf"), """
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s", max_file_store: 14M, archive { dir: "%s" } }
                 """.formatted(
                         directory.resolve("store"), directory.resolve("objects")));
-        return TestingNode.start(directory, "-c", configuration.toString());
+        return TestingNodeProcess.start(directory, "-c", configuration.toString());
     }
 
-    private static String stream(TestingNode node, int exitCode, String... arguments)
+    private static String stream(TestingNodeProcess node, int exitCode, String... arguments)
             throws IOException, InterruptedException {
         return new TestingCli("--timeout=45s", "--server=nats://127.0.0.1:" + node.port("nats"), "stream")
                 .run(exitCode, arguments);
@@ -54,9 +54,11 @@ class ArchiveRestoreWireTest {
 
     @Test
     void backsUpAndRestoresAStreamThatExceedsTheNodesStorage() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         Path backup = directory.resolve("backup");
-        try (TestingNode node = start();
+        try (TestingNodeProcess node = start();
                 Client client = node.connect("")) {
             client.request(
                     "$JS.API.STREAM.CREATE.S",

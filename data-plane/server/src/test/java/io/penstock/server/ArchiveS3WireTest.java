@@ -27,7 +27,7 @@ class ArchiveS3WireTest {
     void replaysFromTheBucketAndLeavesNoObject() throws Exception {
         assumeThat(TestingSeaweed.isInstalled()).as("SeaweedFS is installed").isTrue();
         try (TestingSeaweed s3 = new TestingSeaweed(directory.resolve("s3"));
-                TestingNodes nodes = new TestingNodes(directory, 3, null, null)) {
+                TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null)) {
             nodes.jetStream("loops: 1, " + s3.configuration("region/one"));
             nodes.startAll();
             s3.createBucket();

@@ -26,12 +26,14 @@ class BackupClusterWireTest {
     private Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void form(@TempDir Path shared) throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(shared, 3, null, null);
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        nodes = new TestingProcessCluster(shared, 3, null, null);
         nodes.startAll();
     }
 
@@ -72,7 +74,8 @@ class BackupClusterWireTest {
         Path backup = directory.resolve("backup");
         backsUp(other, backup);
         removes(other);
-        TestingNodes.Output restored = nodes.user(other, "stream", "restore", backup.toString(), "--no-progress");
+        TestingProcessCluster.Output restored =
+                nodes.user(other, "stream", "restore", backup.toString(), "--no-progress");
         assertThat(restored.code()).as(restored.text()).isZero();
         nodes.awaitWhole(other, "S", 3);
         nodes.awaitMessages(other, "S", 8);
@@ -90,7 +93,7 @@ class BackupClusterWireTest {
 
     private void awaitProgress(int node, String expected) {
         Awaitility.await("the progress of C")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .untilAsserted(() -> assertThat(progress(consumer(node, "C"))).isEqualTo(expected));
     }
 
@@ -106,7 +109,7 @@ class BackupClusterWireTest {
 
     /** One that ended half-way leaves a folder in the next one's way. */
     private void backsUp(int node, Path to) {
-        TestingNodes.Output output =
+        TestingProcessCluster.Output output =
                 nodes.user(node, "stream", "backup", "S", to.toString(), "--consumers", "--no-progress");
         assertThat(output.code()).as(output.text()).isZero();
     }
@@ -123,12 +126,12 @@ class BackupClusterWireTest {
         Path archive = backup.resolve("stream.arc.s2");
         byte[] sound = java.nio.file.Files.readAllBytes(archive);
         java.nio.file.Files.write(archive, java.util.Arrays.copyOf(sound, sound.length / 2));
-        TestingNodes.Output refused = nodes.user(1, "stream", "restore", backup.toString(), "--no-progress");
+        TestingProcessCluster.Output refused = nodes.user(1, "stream", "restore", backup.toString(), "--no-progress");
         assertThat(refused.code()).isNotZero();
         assertThat(refused.text()).contains("10062");
         assertThat(nodes.user(0, "stream", "ls", "--names").text()).doesNotContain("S\n");
         java.nio.file.Files.write(archive, sound);
-        TestingNodes.Output restored =
+        TestingProcessCluster.Output restored =
                 nodes.user(1, "stream", "restore", backup.toString(), "--no-progress", "--replicas=1");
         assertThat(restored.code()).as(restored.text()).isZero();
         nodes.awaitWhole(0, "S", 1);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,13 +36,15 @@ class BackupWireTest {
     private static Path shared;
 
     @AutoClose
-    private static TestingNode node;
+    private static TestingNodeProcess node;
 
     private static int port;
 
     @BeforeAll
     static void start() throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         Path file = shared.resolve("node.conf");
         Files.writeString(file, """
                 listen: "127.0.0.1:-1"
@@ -52,7 +54,7 @@ class BackupWireTest {
                   B { jetstream: enabled, users: [ { user: b, password: b } ] }
                 }
                 """.formatted(shared.resolve("store")));
-        node = TestingNode.start(shared, "-c", file.toString());
+        node = TestingNodeProcess.start(shared, "-c", file.toString());
         port = node.port("nats");
     }
 
@@ -137,7 +139,7 @@ class BackupWireTest {
 
     @Test
     void comesFromTheReferenceServerAndGoesToIt() throws Exception {
-        try (TestingNode theirs = reference()) {
+        try (TestingNodeProcess theirs = reference()) {
             int other = theirs.port("nats");
             fill(other);
             JsonNode stream = json(other, "stream", "info", "S", "--json");
@@ -152,8 +154,8 @@ class BackupWireTest {
         }
     }
 
-    private TestingNode reference() throws IOException {
-        Path reference = TestingNodes.cli().resolveSibling("nats-server");
+    private TestingNodeProcess reference() throws IOException {
+        Path reference = TestingProcessCluster.cli().resolveSibling("nats-server");
         assumeThat(reference).isExecutable();
         Path home = Files.createDirectories(directory.resolve("reference"));
         Path file = home.resolve("node.conf");
@@ -162,7 +164,7 @@ class BackupWireTest {
                 jetstream { store_dir: "%s" }
                 accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
                 """.formatted(home.resolve("store")));
-        return TestingNode.start(reference, home, "-c", file.toString());
+        return TestingNodeProcess.start(reference, home, "-c", file.toString());
     }
 
     // --- mirrors, sources, counters and schedules ------------------------------------------------------------------
@@ -227,7 +229,7 @@ class BackupWireTest {
 
     @Test
     void positionsTotalsAndSchedulesComeFromTheReferenceServerAndGoToIt() throws Exception {
-        try (TestingNode theirs = reference();
+        try (TestingNodeProcess theirs = reference();
                 Client there = theirs.connect(AS_A);
                 Client here = node.connect(AS_A)) {
             int other = theirs.port("nats");

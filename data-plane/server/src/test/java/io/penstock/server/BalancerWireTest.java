@@ -46,7 +46,7 @@ class BalancerWireTest {
     private final long[] acknowledged = new long[REPLICATED + SINGLE];
 
     private final AtomicBoolean writing = new AtomicBoolean();
-    private TestingNodes nodes;
+    private TestingProcessCluster nodes;
     private Connection client;
     private Connection system;
 
@@ -105,7 +105,7 @@ class BalancerWireTest {
     }
 
     private void startThree() throws Exception {
-        nodes = new TestingNodes(directory, 6, null, null);
+        nodes = new TestingProcessCluster(directory, 6, null, null);
         nodes.founders(3);
         nodes.jetStream("loops: 2, replace_after: \"3s\"");
         for (int node = 0; node < 3; node++) {
@@ -118,7 +118,9 @@ class BalancerWireTest {
         for (int i = 0; i < acknowledged.length; i++) {
             String config = "{\"name\":\"S%d\",\"num_replicas\":%d}".formatted(i, i < REPLICATED ? 3 : 1);
             Message made = client.request(
-                    "$JS.API.STREAM.CREATE.S" + i, config.getBytes(StandardCharsets.UTF_8), TestingNodes.PATIENCE);
+                    "$JS.API.STREAM.CREATE.S" + i,
+                    config.getBytes(StandardCharsets.UTF_8),
+                    TestingProcessCluster.PATIENCE);
             assertThat(JSON.readTree(made.getData()).path("error")).isEmpty();
         }
     }
@@ -127,12 +129,12 @@ class BalancerWireTest {
         return Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + nodes.node(1).port("nats"))
                 .userInfo(user, user)
-                .connectionTimeout(TestingNodes.PATIENCE)
+                .connectionTimeout(TestingProcessCluster.PATIENCE)
                 .build());
     }
 
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(TestingNodes.PATIENCE).pollInterval(Duration.ofMillis(250));
+        return Awaitility.await(what).atMost(TestingProcessCluster.PATIENCE).pollInterval(Duration.ofMillis(250));
     }
 
     private boolean aNewNodeLeads() throws Exception {

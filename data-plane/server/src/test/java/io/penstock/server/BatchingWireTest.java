@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 class BatchingWireTest {
     @Test
     void aCleanStopStoresWhatTheLingerHolds(@TempDir Path directory) throws Exception {
-        try (TestingNodes nodes = new TestingNodes(directory, 1, null, null)) {
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 1, null, null)) {
             nodes.jetStream("linger: \"50ms\"");
             nodes.start(0, false);
-            try (TestingNode.Client client = nodes.node(0).connect("")) {
+            try (TestingNodeProcess.Client client = nodes.node(0).connect("")) {
                 client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
                 client.request("S", "x");
                 client.request("S", "x");
@@ -37,7 +37,7 @@ class BatchingWireTest {
         List<String> sent = IntStream.range(0, 120)
                 .mapToObj(i -> (i + " ").repeat(List.of(1, 5_000, 40, 70_000).get(i % 4)))
                 .toList();
-        try (TestingNodes nodes = new TestingNodes(directory, 1, null, null)) {
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 1, null, null)) {
             nodes.jetStream("linger: \"5ms\"");
             nodes.start(0, false);
             try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {

@@ -36,7 +36,7 @@ class CatchUpWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
     private static TestingClient client;
     private static int leader;
     private static int follower;
@@ -44,8 +44,10 @@ class CatchUpWireTest {
 
     @BeforeAll
     static void form() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(directory, 3, null, null);
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.jetStream("loops: 1, log_retention: 1G, copy_rate: 0");
         nodes.startAll();
         nodes.succeed(
@@ -150,7 +152,7 @@ class CatchUpWireTest {
     }
 
     private static ConditionFactory eventually() {
-        return TestingClient.eventually().atMost(TestingNodes.PATIENCE).pollInterval(POLL);
+        return TestingClient.eventually().atMost(TestingProcessCluster.PATIENCE).pollInterval(POLL);
     }
 
     private static void stopFollower() throws InterruptedException {
@@ -199,7 +201,7 @@ class CatchUpWireTest {
 
     /** The follower's own state has every message at the moment when it first reports ready. */
     private static void assertCurrentOnceReady() throws Exception {
-        TestingNode node = nodes.node(follower);
+        TestingNodeProcess node = nodes.node(follower);
         eventually().until(() -> node.get("healthz?joined=1").statusCode() == 200);
         assertThat(node.json("jsz?accounts=1&streams=1").findValues("last_seq"))
                 .map(JsonNode::asLong)

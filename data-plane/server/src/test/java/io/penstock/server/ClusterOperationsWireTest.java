@@ -37,18 +37,20 @@ class ClusterOperationsWireTest {
     private Path directory;
 
     @AutoClose
-    private TestingNodes nodes;
+    private TestingProcessCluster nodes;
 
     @BeforeEach
     void needTheClient() {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
     }
 
     @Test
     void fiveNodesOfAnOperatorWithEncryptionEverywhere() throws Exception {
         TestingIdentities identities = new TestingIdentities(directory);
         TestingPem tls = new TestingPem(directory);
-        nodes = new TestingNodes(directory, 5, identities, tls);
+        nodes = new TestingProcessCluster(directory, 5, identities, tls);
         nodes.startAll();
         awaitServers(5);
         pushAccount(identities);
@@ -68,7 +70,8 @@ class ClusterOperationsWireTest {
         nodes.awaitShown(0, List.of("one"), "stream", "get", "S5", "1");
 
         leavesANodeOut();
-        TestingNodes.Output purge = nodes.system(0, "server", "account", "purge", identities.account(), "--force");
+        TestingProcessCluster.Output purge =
+                nodes.system(0, "server", "account", "purge", identities.account(), "--force");
         assertThat(purge.code()).as(purge.text()).isZero();
         nodes.awaitShown(3, List.of("No Streams defined"), "stream", "ls");
     }
@@ -125,11 +128,11 @@ class ClusterOperationsWireTest {
         assertSuccess("SERVER.EVACUATE");
         assertSuccess("SERVER.REMOVE");
         Awaitility.await("four replicas")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.replicas(0, "S5").equals(Set.of("n0", "n1", "n2", "n3")));
         // It runs on, and hears that it is out.
         Awaitility.await("n4 knows")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(4).get("healthz").body().contains("was removed from the cluster"));
         for (int i = 0; i < 5; i++) {
             nodes.succeed(i, "stream", "info", "S5");
@@ -144,8 +147,8 @@ class ClusterOperationsWireTest {
     }
 
     private void awaitServers(int count) {
-        Awaitility.await("servers").atMost(TestingNodes.PATIENCE).until(() -> {
-            TestingNodes.Output list = nodes.system(0, "server", "list", Integer.toString(count), "--json");
+        Awaitility.await("servers").atMost(TestingProcessCluster.PATIENCE).until(() -> {
+            TestingProcessCluster.Output list = nodes.system(0, "server", "list", Integer.toString(count), "--json");
             return list.code() == 0
                     && Pattern.compile("\"az:[a-z]")
                                     .matcher(list.text())
@@ -157,7 +160,7 @@ class ClusterOperationsWireTest {
 
     @Test
     void aNodeThatWasAloneBringsItsStreamsAndNeverVotesOnWhatItForgot() throws Exception {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.start(0, false);
         nodes.awaitReady();
         nodes.succeed(0, "stream", "add", "OLD", "--subjects=old.>", "--defaults");
@@ -198,7 +201,7 @@ class ClusterOperationsWireTest {
         nodes.start(1);
         nodes.node(1).ports();
         Awaitility.await("n1 meets n0")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(1).log().contains("joins the cluster"));
         // Longer than any election takes.
         nodes.assertRefused(Duration.ofSeconds(4), "old.3", 0);

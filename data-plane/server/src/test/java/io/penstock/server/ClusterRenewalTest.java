@@ -28,9 +28,9 @@ class ClusterRenewalTest {
         TestingAuthority renewed = new TestingAuthority(directory.resolve("new"));
         certify(0, old);
         certify(1, old);
-        try (TestingNode stays = start(0);
+        try (TestingNodeProcess stays = start(0);
                 TestingClient client = TestingClient.connect(stays, "a")) {
-            try (TestingNode leaves = start(1)) {
+            try (TestingNodeProcess leaves = start(1)) {
                 stays.awaitReady();
                 leaves.awaitReady();
                 client.stream("S", "'subjects':['s'],'num_replicas':2");
@@ -43,7 +43,7 @@ class ClusterRenewalTest {
                     .untilAsserted(() -> assertThat(stays.get("metrics").body())
                             .contains("penstock_cluster_nodes 1", "penstock_cluster_members 2"));
             certify(1, renewed);
-            try (TestingNode returns = start(1)) {
+            try (TestingNodeProcess returns = start(1)) {
                 stays.allowError("TLS route handshake error");
                 returns.allowError("TLS route handshake error").awaitLog("TLS route handshake error");
                 assertThat(stays.json("routez").path("num_routes").asInt()).isZero();
@@ -65,7 +65,7 @@ class ClusterRenewalTest {
         Files.write(home.resolve("ca.crt"), Files.readAllBytes(authority.certificate()));
     }
 
-    private TestingNode start(int node) throws IOException {
+    private TestingNodeProcess start(int node) throws IOException {
         Path home = directory.resolve("n" + node);
         return TestingProgram.OURS.start(home, """
                 server_name: n%1$d

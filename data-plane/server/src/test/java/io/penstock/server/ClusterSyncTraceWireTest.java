@@ -52,7 +52,7 @@ class ClusterSyncTraceWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     /** An answer on a peer link, with what was asked there before it. */
     private record Answered(Call call, LinkFrame request, LinkFrame reply) {}
@@ -65,9 +65,11 @@ class ClusterSyncTraceWireTest {
 
     @BeforeAll
     static void form() throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         TestingTrace.assumePossible();
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.startAll();
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
         nodes.awaitWhole(0, "S", 3);
@@ -81,7 +83,7 @@ class ClusterSyncTraceWireTest {
         List<Call> calls;
         try (TestingTrace trace = TestingTrace.begin(nodes.node(0).pid(), directory, 1 << 16)) {
             Awaitility.await("n0 votes for others")
-                    .atMost(TestingNodes.PATIENCE)
+                    .atMost(TestingProcessCluster.PATIENCE)
                     .until(() -> {
                         nodes.awaitLeader(1, "S");
                         nodes.user(1, "request", "$JS.API.STREAM.LEADER.STEPDOWN.S", "", "--raw");
@@ -203,7 +205,7 @@ class ClusterSyncTraceWireTest {
             fill(nodes.home(0).resolve("store/jetstream/journal/0000000000000002.journal"));
             Path oldest = nodes.home(0).resolve("store/jetstream/journal/0000000000000001.journal");
             Awaitility.await("a segment of the journal goes")
-                    .atMost(TestingNodes.PATIENCE)
+                    .atMost(TestingProcessCluster.PATIENCE)
                     .until(() -> !Files.exists(oldest));
             calls = trace.end();
         }
@@ -216,7 +218,7 @@ class ClusterSyncTraceWireTest {
 
     /** Publishes until the journal has begun this segment; what the node does not take meanwhile it may refuse. */
     private static void fill(Path next) throws IOException {
-        try (TestingNode.Client client = nodes.node(0).connect(USER)) {
+        try (TestingNodeProcess.Client client = nodes.node(0).connect(USER)) {
             for (int i = 0; !Files.exists(next); i++) {
                 assertThat(i).as("messages without a second segment").isLessThan(MOST_MESSAGES);
                 String body = "mark-%04d-".formatted(i).repeat(MESSAGE_BYTES / 10);

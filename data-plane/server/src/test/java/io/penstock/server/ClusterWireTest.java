@@ -45,7 +45,7 @@ class ClusterWireTest {
     @TempDir
     private static Path directory;
 
-    private static final List<TestingNode> nodes = new ArrayList<>();
+    private static final List<TestingNodeProcess> nodes = new ArrayList<>();
     private static final List<Integer> clientPorts = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
 
@@ -80,13 +80,13 @@ class ClusterWireTest {
                     }
                     """.formatted(i + 1, i + 1, ports.get(3 + i), ports.get(i), routes));
             clientPorts.add(ports.get(3 + i));
-            nodes.add(TestingNode.start(home, "-c", file.toString()));
+            nodes.add(TestingNodeProcess.start(home, "-c", file.toString()));
         }
     }
 
     @BeforeEach
     void awaitAllNodes() throws IOException {
-        for (TestingNode node : nodes) {
+        for (TestingNodeProcess node : nodes) {
             if (!node.isAlive()) {
                 node.launch();
             }
@@ -95,9 +95,9 @@ class ClusterWireTest {
         awaitRoutes(nodes, 8);
     }
 
-    private static void awaitRoutes(List<TestingNode> of, int count) {
+    private static void awaitRoutes(List<TestingNodeProcess> of, int count) {
         Awaitility.await().atMost(PATIENCE).until(() -> {
-            for (TestingNode node : of) {
+            for (TestingNodeProcess node : of) {
                 if (node.json("routez").path("num_routes").asInt() != count) {
                     return false;
                 }
@@ -115,7 +115,7 @@ class ClusterWireTest {
 
     @AfterAll
     static void stop() {
-        TestingNode.closeAll(nodes);
+        TestingNodeProcess.closeAll(nodes);
     }
 
     private Connection connect(int node, String user) throws IOException, InterruptedException {
@@ -228,7 +228,7 @@ class ClusterWireTest {
     }
 
     private boolean isRefused(int node) {
-        try (TestingNode.Client extra = nodes.get(node).connect(",\"user\":\"limited\",\"pass\":\"limited\"")) {
+        try (TestingNodeProcess.Client extra = nodes.get(node).connect(",\"user\":\"limited\",\"pass\":\"limited\"")) {
             extra.send("PING\r\n");
             return extra.await("PONG") == null;
         } catch (IOException _) {
@@ -238,7 +238,9 @@ class ClusterWireTest {
 
     @Test
     void theToolShowsAllNodesToTheSystemUser() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         connect(1, "b").flush(PATIENCE);
         awaitShown(
                 List.of("\"name\": \"n1\"", "\"name\": \"n2\"", "\"name\": \"n3\"", "\"az:1\"", "\"az:2\"", "\"az:3\""),
@@ -261,7 +263,7 @@ class ClusterWireTest {
     private String nats(String... arguments) throws Exception {
         List<String> command = Stream.concat(
                         Stream.of(
-                                TestingNodes.cli().toString(),
+                                TestingProcessCluster.cli().toString(),
                                 "--no-context",
                                 "-s",
                                 "nats://sys:sys@127.0.0.1:" + clientPorts.getFirst()),

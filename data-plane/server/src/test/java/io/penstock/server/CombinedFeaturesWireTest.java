@@ -35,12 +35,13 @@ class CombinedFeaturesWireTest {
         System.out.println("CombinedFeaturesWireTest: -Dcombined.first=" + FIRST + " -Dcombined.count=" + COUNT);
         try (TestingSites sites = new TestingSites(directory)) {
             TestingLink link = sites.keep(new TestingLink(ports.getFirst(), 0));
-            TestingNode hubNode = sites.start(program, "hub", hub(program, 300));
+            TestingNodeProcess hubNode = sites.start(program, "hub", hub(program, 300));
             // The west starts later.
             hubNode.allowError("Error connecting to gateway \"west\"");
             String remote = "leafnodes { remotes: [{url: \"nats://a:p@127.0.0.1:%d\", account: A}] }";
-            TestingNode edgeNode = sites.start(REFERENCE, "edge", node("edge", "") + remote.formatted(link.port()));
-            TestingNode workerNode =
+            TestingNodeProcess edgeNode =
+                    sites.start(REFERENCE, "edge", node("edge", "") + remote.formatted(link.port()));
+            TestingNodeProcess workerNode =
                     program == OURS ? sites.start(OURS, "west", node("hub", "") + gateway("west", 2)) : hubNode;
             Connection hub = sites.connect(hubNode, "a");
             Connection edge = sites.connect(edgeNode, "a");

@@ -30,19 +30,21 @@ class CompressionWireTest {
 
     @BeforeEach
     void commandIsThere() {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
     }
 
-    private TestingNode start() throws IOException {
+    private TestingNodeProcess start() throws IOException {
         Path file = directory.resolve("node.conf");
         Files.writeString(file, """
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s" }
                 """.formatted(directory.resolve("store")));
-        return TestingNode.start(directory, "-c", file.toString());
+        return TestingNodeProcess.start(directory, "-c", file.toString());
     }
 
-    private static String cli(TestingNode node, String... arguments) throws IOException, InterruptedException {
+    private static String cli(TestingNodeProcess node, String... arguments) throws IOException, InterruptedException {
         return new TestingCli("--timeout=20s", "--server=nats://127.0.0.1:" + node.port("nats")).run(0, arguments);
     }
 
@@ -57,8 +59,8 @@ class CompressionWireTest {
     }
 
     /** Nothing is left to luck: each batch ends with a publish whose answer says how many are stored. */
-    private static void publish(TestingNode node) throws IOException {
-        try (TestingNode.Client client = node.connect("")) {
+    private static void publish(TestingNodeProcess node) throws IOException {
+        try (TestingNodeProcess.Client client = node.connect("")) {
             for (int from = 1; from <= MESSAGES; from += BATCH) {
                 StringBuilder lines = new StringBuilder();
                 for (int number = from; number < from + BATCH - 1; number++) {
@@ -76,8 +78,8 @@ class CompressionWireTest {
         }
     }
 
-    private static void allIsThere(TestingNode node) throws IOException {
-        try (TestingNode.Client client = node.connect("")) {
+    private static void allIsThere(TestingNodeProcess node) throws IOException {
+        try (TestingNodeProcess.Client client = node.connect("")) {
             client.send("SUB _INBOX.get 5\r\n");
             for (int from = 1; from <= MESSAGES; from += BATCH) {
                 String body = "{\"seq\":" + from + ",\"batch\":" + BATCH + "}";
@@ -105,7 +107,7 @@ class CompressionWireTest {
 
     @Test
     void fullSegmentsTakeLessRoomAndAllIsThereAfterTheProcessWasKilled() throws Exception {
-        try (TestingNode node = start()) {
+        try (TestingNodeProcess node = start()) {
             cli(node, "stream", "add", "S", "--subjects=o.>", "--compression=s2", "--allow-direct", "--defaults");
             assertThat(cli(node, "stream", "info", "S", "--json")).contains("\"compression\": \"s2\"");
             publish(node);
@@ -116,14 +118,14 @@ class CompressionWireTest {
         }
         assertThat(segments(".seg")).as("the one that is written to").hasSize(1);
         assertThat(bytes(segments(".sg2"))).isLessThan((16 << 20) / 2);
-        try (TestingNode node = start()) {
+        try (TestingNodeProcess node = start()) {
             cli(node, "stream", "edit", "S", "--compression=none", "--force");
             cli(node, "req", "o.y", "one more");
             node.signal("KILL");
             node.awaitExit();
         }
         assertThat(segments(".sg2")).hasSize(1);
-        try (TestingNode node = start()) {
+        try (TestingNodeProcess node = start()) {
             assertThat(cli(node, "stream", "info", "S", "--json")).doesNotContain("\"s2\"");
             assertThat(cli(node, "stream", "get", "S", Integer.toString(MESSAGES + 1)))
                     .contains("one more");

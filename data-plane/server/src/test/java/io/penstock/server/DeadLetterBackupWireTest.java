@@ -28,7 +28,7 @@ class DeadLetterBackupWireTest {
 
     private String cli(String user, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
+                TestingProcessCluster.cli().toString(),
                 "--no-context",
                 "--timeout=20s",
                 "--server=nats://%s:%1$s@127.0.0.1:%d".formatted(user, port)));
@@ -40,9 +40,11 @@ class DeadLetterBackupWireTest {
 
     @Test
     void restoresWaitingDeadLettersAndHeldMessagesOnlyForWhoMayPublishThere() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        try (TestingNode node = TestingProgram.OURS.start(directory, CONFIGURATION.formatted(directory));
-                TestingNode.Client client = node.connect(",\"user\":\"a\",\"pass\":\"a\"")) {
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, CONFIGURATION.formatted(directory));
+                TestingNodeProcess.Client client = node.connect(",\"user\":\"a\",\"pass\":\"a\"")) {
             port = node.port("nats");
             client.request(
                     "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.*\"],\"retention\":\"workqueue\"}");
@@ -75,7 +77,7 @@ class DeadLetterBackupWireTest {
                     .containsSubsequence("awaiting_dead_letter", "in_flight", "awaiting_key", "in_flight");
             client.request("$JS.API.STREAM.CREATE.DEAD", "{\"name\":\"DEAD\",\"subjects\":[\"dead\"]}");
             Awaitility.await()
-                    .atMost(TestingNodes.PATIENCE)
+                    .atMost(TestingProcessCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(client.request("$JS.API.STREAM.INFO.S", ""))
                             .contains("\"messages\":3"));
             assertThat(cli("a", "stream", "get", "DEAD", "1")).contains("a1", "Penstock-Dead-Reason: terminated");

@@ -71,12 +71,12 @@ class DeadLettersWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNode alone;
-    private static TestingNodes nodes;
+    private static TestingNodeProcess alone;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.accounts(ACCOUNTS);
         nodes.startAll();
         Path home = directory.resolve("alone");
@@ -85,7 +85,7 @@ class DeadLettersWireTest {
 
     @AfterAll
     static void stop() {
-        TestingNode.closeAll(Arrays.asList(nodes, alone));
+        TestingNodeProcess.closeAll(Arrays.asList(nodes, alone));
     }
 
     private static String deadLettersTo(String subject) {

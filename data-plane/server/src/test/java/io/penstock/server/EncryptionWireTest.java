@@ -30,23 +30,24 @@ class EncryptionWireTest {
         return file;
     }
 
-    private TestingNode start(String more) throws IOException {
-        return TestingNode.start(directory, "-c", configuration(more).toString());
+    private TestingNodeProcess start(String more) throws IOException {
+        return TestingNodeProcess.start(directory, "-c", configuration(more).toString());
     }
 
     private String refusal(String more) throws IOException, InterruptedException {
-        Outcome outcome = TestingNode.run(directory, "-c", configuration(more).toString());
+        Outcome outcome =
+                TestingNodeProcess.run(directory, "-c", configuration(more).toString());
         assertThat(outcome.code()).isEqualTo(1);
         return outcome.errors() + outcome.out();
     }
 
-    private static String ask(TestingNode node, String subject, String body) throws IOException {
-        try (TestingNode.Client client = node.connect("")) {
+    private static String ask(TestingNodeProcess node, String subject, String body) throws IOException {
+        try (TestingNodeProcess.Client client = node.connect("")) {
             return client.request(subject, body);
         }
     }
 
-    private static void fill(TestingNode node) throws IOException {
+    private static void fill(TestingNodeProcess node) throws IOException {
         String made = ask(node, "$JS.API.STREAM.CREATE.SAFE", """
                 {"name":"SAFE","subjects":["safe.>"]}""");
         assertThat(made).contains("\"name\":\"SAFE\"");
@@ -55,7 +56,7 @@ class EncryptionWireTest {
         }
     }
 
-    private static int messages(TestingNode node) throws IOException {
+    private static int messages(TestingNodeProcess node) throws IOException {
         String info = ask(node, "$JS.API.STREAM.INFO.SAFE", "");
         assertThat(info).contains("\"messages\":");
         return Integer.parseInt(info.replaceAll("(?s).*\"messages\":(\\d+).*", "$1"));
@@ -77,13 +78,13 @@ class EncryptionWireTest {
     @ValueSource(strings = {"aes", "chacha"})
     void nothingInTheStoreCanBeReadAndAllOfItComesBack(String cipher) throws Exception {
         String settings = "key: \"a long and secret text\", cipher: " + cipher;
-        try (TestingNode node = start(settings)) {
+        try (TestingNodeProcess node = start(settings)) {
             fill(node);
             node.signal("KILL");
             node.awaitExit();
         }
         assertUnreadable();
-        try (TestingNode node = start(settings)) {
+        try (TestingNodeProcess node = start(settings)) {
             assertThat(messages(node)).isEqualTo(20);
             node.signal("TERM");
             node.awaitExit();
@@ -93,12 +94,12 @@ class EncryptionWireTest {
 
     @Test
     void aNewKeyTakesTheStoreOverFromTheOldOne() throws Exception {
-        try (TestingNode node = start("key: one")) {
+        try (TestingNodeProcess node = start("key: one")) {
             fill(node);
             node.signal("TERM");
             node.awaitExit();
         }
-        try (TestingNode node = start("key: two, prev_key: one")) {
+        try (TestingNodeProcess node = start("key: two, prev_key: one")) {
             assertThat(messages(node)).isEqualTo(20);
             assertThat(ask(node, "safe.subject", "more")).contains("\"seq\":21");
             node.signal("TERM");
@@ -109,18 +110,18 @@ class EncryptionWireTest {
 
     @Test
     void refusesTheWrongKeyNoKeyAndAPlainStore() throws Exception {
-        try (TestingNode node = start("key: right")) {
+        try (TestingNodeProcess node = start("key: right")) {
             fill(node);
             node.signal("TERM");
             node.awaitExit();
         }
         assertThat(refusal("key: wrong")).contains("was encrypted with another key: set that");
         assertThat(refusal("max_mem: 1M")).contains("is encrypted and there is no key");
-        try (TestingNode node = start("key: right")) {
+        try (TestingNodeProcess node = start("key: right")) {
             assertThat(messages(node)).as("nothing was changed").isEqualTo(20);
         }
         Files.move(directory.resolve("store"), directory.resolve("encrypted"));
-        try (TestingNode node = start("max_mem: 1M")) {
+        try (TestingNodeProcess node = start("max_mem: 1M")) {
             fill(node);
             node.signal("TERM");
             node.awaitExit();

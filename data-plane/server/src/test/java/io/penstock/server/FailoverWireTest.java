@@ -41,7 +41,7 @@ class FailoverWireTest {
 
     private TestingIdentities identities;
     private TestingSites sites;
-    private TestingNode westNode;
+    private TestingNodeProcess westNode;
     private TestingClient east;
     private TestingClient west;
     private TestingClient application;
@@ -94,7 +94,7 @@ class FailoverWireTest {
                         Import.of("out", DELIVERED, owner, ShareKind.STREAM)))
                 .build());
         String accounts = owner + ": " + ownerJwt + ", " + guest + ": " + guestJwt + ", ";
-        TestingNode eastNode = startRegion("east", 0, accounts);
+        TestingNodeProcess eastNode = startRegion("east", 0, accounts);
         westNode = startRegion("west", 1, accounts);
         east = connect(eastNode, "management");
         west = connect(westNode, "management");
@@ -108,11 +108,11 @@ class FailoverWireTest {
         }
     }
 
-    private TestingNode startRegion(String name, int index, String accounts) throws Exception {
+    private TestingNodeProcess startRegion(String name, int index, String accounts) throws Exception {
         String preload = "resolver_preload { ";
         String operator =
                 identities.configuration(directory.resolve(name + "-jwt")).replace(preload, preload + accounts);
-        TestingNode node = sites.start(
+        TestingNodeProcess node = sites.start(
                 TestingProgram.OURS,
                 name,
                 operator + """
@@ -127,7 +127,7 @@ class FailoverWireTest {
         return node;
     }
 
-    private TestingClient connect(TestingNode node, String user) throws IOException, InterruptedException {
+    private TestingClient connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         return new TestingClient(sites.connect(
                 node,
                 Options.builder()
@@ -142,7 +142,7 @@ class FailoverWireTest {
 
     private void aShareAndAnEdgeSiteFollowTheName() throws Exception {
         identities.addUser("edge", List.of(), List.of("$JS.API.STREAM.PURGE.S"));
-        TestingNode edge = sites.start(
+        TestingNodeProcess edge = sites.start(
                 TestingProgram.REFERENCE, "edge", """
                 jetstream { store_dir: "@STORE@", domain: edge }
                 leafnodes { remotes: [{ url: "nats-leaf://127.0.0.1:%d", credentials: "%s" }] }

@@ -48,7 +48,7 @@ class FileWatchWireTest {
         mount(first);
         Issued mounted = new Issued(directory.resolve("data/tls.crt"), directory.resolve("data/tls.key"));
         String configuration = WATCHING + "tls { timeout: 5, handshake_first: true, " + mounted.settings() + " }\n";
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration)) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration)) {
             node.allowError("Changed certificate files are not used");
             assertThat(served(node, authority)).isEqualTo(first.parsed());
             Files.writeString(directory.resolve("server.conf"), configuration + "max_payload: 100\n");
@@ -82,7 +82,7 @@ class FileWatchWireTest {
                 Files.createSymbolicLink(directory.resolve("next"), version), directory.resolve("data"), ATOMIC_MOVE);
     }
 
-    private static Certificate served(TestingNode node, TestingAuthority authority) throws Exception {
+    private static Certificate served(TestingNodeProcess node, TestingAuthority authority) throws Exception {
         try (SSLSocket socket = (SSLSocket) authority
                 .client(null)
                 .getSocketFactory()
@@ -103,7 +103,7 @@ class FileWatchWireTest {
                 Instant.now().getEpochSecond());
         trust(identities.configuration(store));
         String configuration = WATCHING + "authorization { timeout: 10 }\ninclude operator.conf\n";
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration + "watch_operator: true\n");
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration + "watch_operator: true\n");
                 TestingClient system = connect(node, identities, "sys")) {
             node.allowError("account JWT is not signed by a trusted operator");
             node.allowError("The operator is not reloaded");
@@ -145,12 +145,13 @@ class FileWatchWireTest {
                 .request("$SYS.REQ.CLAIMS.UPDATE", jwt.getBytes(StandardCharsets.US_ASCII), TestingClient.PATIENCE));
     }
 
-    private static TestingClient connect(TestingNode node, TestingIdentities identities, String user)
+    private static TestingClient connect(TestingNodeProcess node, TestingIdentities identities, String user)
             throws IOException, InterruptedException {
         return connect(node, identities, user, TestingClient.PATIENCE);
     }
 
-    private static TestingClient connect(TestingNode node, TestingIdentities identities, String user, Duration timeout)
+    private static TestingClient connect(
+            TestingNodeProcess node, TestingIdentities identities, String user, Duration timeout)
             throws IOException, InterruptedException {
         return new TestingClient(Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))

@@ -39,20 +39,22 @@ class FiveNodesFaultTest {
     private Path directory;
 
     private final Map<Long, String> acknowledged = new TreeMap<>();
-    private TestingNodes nodes;
+    private TestingProcessCluster nodes;
     private PowerLossDisk disk;
 
     @AfterEach
     void stop() {
-        TestingNode.closeAll(Arrays.asList(nodes, disk));
+        TestingNodeProcess.closeAll(Arrays.asList(nodes, disk));
     }
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
     void whatOneReplicaAloneHasOfTheMajorityOutlivesItsPowerLoss() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(directory, 5, null, null);
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        nodes = new TestingProcessCluster(directory, 5, null, null);
         Path home = Files.createDirectories(nodes.home(UNLUCKY));
         disk = new PowerLossDisk(home);
         Files.createSymbolicLink(home.resolve("store"), disk.folder());
@@ -118,7 +120,7 @@ class FiveNodesFaultTest {
         Map<Long, String> values = new TreeMap<>();
         String wanted = "{\"placement\":{\"preferred\":\"n" + node + "\"}}";
         Awaitility.await("n" + node + " leads and answers")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> {
                     if (!leads(node)) {
                         nodes.user(node, "request", "$JS.API.STREAM.LEADER.STEPDOWN.S", wanted, "--raw");
@@ -136,7 +138,7 @@ class FiveNodesFaultTest {
     private boolean read(int node, Map<Long, String> values) throws IOException {
         values.clear();
         long last = nodes.info(node, "S").at("/state/last_seq").asLong();
-        try (TestingNode.Client client = nodes.node(node).connect(USER)) {
+        try (TestingNodeProcess.Client client = nodes.node(node).connect(USER)) {
             for (long sequence = 1; sequence <= last; sequence++) {
                 JsonNode message = JSON.readTree(
                                 client.request("$JS.API.STREAM.MSG.GET.S", "{\"seq\":" + sequence + "}"))

@@ -48,7 +48,7 @@ class FreeAccountParityWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @AutoClose
     private static ServerProcess reference;
@@ -71,7 +71,7 @@ class FreeAccountParityWireTest {
                 directory.resolve("reference"),
                 "jetstream { store_dir: \"@STORE@\", max_mem: 1G, max_file: 1G, " + BATCHES + " }\n" + accounts);
         identities = new TestingIdentities(directory);
-        nodes = new TestingNodes(directory, 3, identities, null);
+        nodes = new TestingProcessCluster(directory, 3, identities, null);
         nodes.configure("max_payload: 8MB");
         nodes.jetStream(BATCHES);
         nodes.startAll();

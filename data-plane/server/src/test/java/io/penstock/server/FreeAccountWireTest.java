@@ -42,7 +42,7 @@ class FreeAccountWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     private static TestingIdentities identities;
 
@@ -55,7 +55,7 @@ class FreeAccountWireTest {
     @BeforeAll
     static void form() throws IOException, InterruptedException {
         identities = new TestingIdentities(directory);
-        nodes = new TestingNodes(directory, 3, identities, null);
+        nodes = new TestingProcessCluster(directory, 3, identities, null);
         nodes.configure("max_payload: 8MB");
         nodes.startAll();
         nodes.push(identities.freeAccountJwt(identities.account()));

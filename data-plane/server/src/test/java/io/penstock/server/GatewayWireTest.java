@@ -48,7 +48,7 @@ class GatewayWireTest {
             system_account: SYS
             """;
 
-    private record Pair(TestingNode east, TestingNode west, int eastPort) {}
+    private record Pair(TestingNodeProcess east, TestingNodeProcess west, int eastPort) {}
 
     private static final Map<TestingProgram, Pair> PAIRS = new EnumMap<>(TestingProgram.class);
 
@@ -75,9 +75,9 @@ class GatewayWireTest {
         shared = new TestingSites(home);
         for (TestingProgram program : TestingProgram.values()) {
             List<Integer> ports = FreePorts.take(2);
-            TestingNode east =
+            TestingNodeProcess east =
                     shared.start(program, program + "-east", ACCOUNTS + gateway("east", ports.get(0), tls, ""));
-            TestingNode west = shared.start(
+            TestingNodeProcess west = shared.start(
                     program,
                     program + "-west",
                     ACCOUNTS + gateway("west", ports.get(1), tls, remote("east", ports.get(0))));
@@ -117,12 +117,12 @@ class GatewayWireTest {
         return "{name: %s, url: \"nats://g:s@127.0.0.1:%d\"}".formatted(name, port);
     }
 
-    private static JsonNode outbound(TestingNode node, String region) throws Exception {
+    private static JsonNode outbound(TestingNodeProcess node, String region) throws Exception {
         return node.json("gatewayz").path("outbound_gateways").path(region);
     }
 
     /** The bytes that an account has sent over gateways. */
-    private static long crossed(TestingNode node, String account) throws Exception {
+    private static long crossed(TestingNodeProcess node, String account) throws Exception {
         return node.json("accstatz?unused=1")
                 .path("account_statz")
                 .valueStream()
@@ -268,8 +268,8 @@ class GatewayWireTest {
             east.subscribe("listed", "q");
             settle(sites.connect(pair.west(), "a"), east);
         }
-        TestingNode ours = PAIRS.get(OURS).west();
-        TestingNode theirs = PAIRS.get(REFERENCE).west();
+        TestingNodeProcess ours = PAIRS.get(OURS).west();
+        TestingNodeProcess theirs = PAIRS.get(REFERENCE).west();
 
         for (String page : List.of(
                 "gatewayz",
@@ -296,12 +296,12 @@ class GatewayWireTest {
         String refusal = "Rejecting gateway \"%1$s\", server \"%1$s\" is nats-server 2.";
         ours.east().allowError(refusal.formatted("caller")).allowError(refusal.formatted("dialled"));
 
-        TestingNode caller =
+        TestingNodeProcess caller =
                 sites.start(REFERENCE, "caller", gateway("caller", -1, tls, remote("east", ours.eastPort())));
         caller.awaitLog(refusal.formatted("caller"));
         ours.east().awaitLog(refusal.formatted("caller"));
 
-        TestingNode dialled = sites.start(REFERENCE, "dialled", gateway("dialled", port, tls, ""));
+        TestingNodeProcess dialled = sites.start(REFERENCE, "dialled", gateway("dialled", port, tls, ""));
         shared.reload(
                 ours.east(), "OURS-east", ACCOUNTS + gateway("east", ours.eastPort(), tls, remote("dialled", port)));
         try {
@@ -322,7 +322,7 @@ class GatewayWireTest {
     void aCertificateOfAnotherAuthorityFailsTheHandshake() throws Exception {
         Pair ours = PAIRS.get(OURS);
         String foreign = tls(new TestingAuthority(directory.resolve("other")));
-        TestingNode stranger =
+        TestingNodeProcess stranger =
                 sites.start(OURS, "stranger", gateway("stranger", -1, foreign, remote("east", ours.eastPort())));
 
         ours.east().allowError("TLS gateway handshake error").awaitLog("TLS gateway handshake error");
@@ -336,7 +336,7 @@ class GatewayWireTest {
     void aRegionLearnsAnAccountThatWasPushedWhileItWasAway() throws Exception {
         TestingIdentities identities = new TestingIdentities(directory);
         int port = FreePorts.take(1).getFirst();
-        TestingNode east = sites.start(
+        TestingNodeProcess east = sites.start(
                 OURS, "east", identities.configuration(directory.resolve("e")) + gateway("east", port, "", ""));
         Callable<Options.Builder> tenant = () ->
                 Options.builder().credentialPath(identities.credentials("a").toString());
@@ -348,7 +348,7 @@ class GatewayWireTest {
         Subscription early = subscriber.subscribe("early");
         subscriber.flush(PATIENCE);
 
-        TestingNode west = sites.start(
+        TestingNodeProcess west = sites.start(
                 OURS,
                 "west",
                 identities.configuration(directory.resolve("w")) + gateway("west", -1, "", remote("east", port)));

@@ -21,8 +21,8 @@ class JetStreamMetricsWireTest {
                 http: "127.0.0.1:-1"
                 jetstream { store_dir: "%s", loops: 5, max_mem: 100TB }
                 """.formatted(directory);
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
-                TestingNode.Client client = node.connect("")) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration);
+                TestingNodeProcess.Client client = node.connect("")) {
             assertThat(client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}"))
                     .doesNotContain("error");
             assertThat(client.request("S", "hello")).contains("\"seq\":1");
@@ -44,8 +44,8 @@ class JetStreamMetricsWireTest {
     @Test
     void showsWhyAConsumerStallsAndBoundsTheConsumersOfAnAccount() throws Exception {
         String configuration = "http: \"127.0.0.1:-1\"\njetstream { store_dir: \"%s\" }".formatted(directory);
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
-                TestingNode.Client client = node.connect("")) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration);
+                TestingNodeProcess.Client client = node.connect("")) {
             client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"max_msgs\":1}");
             client.request("$JS.API.STREAM.CREATE.M", "{\"name\":\"M\",\"mirror\":{\"name\":\"GONE\"}}");
             client.request("S", "one");

@@ -43,15 +43,17 @@ class JournalDamageWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     /** Where the stream with one replica is: without its journal that node does not start. */
     private static int keeper;
 
     @BeforeAll
     static void form() throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(directory, 3, null, null);
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.startAll();
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
     }
@@ -74,13 +76,15 @@ class JournalDamageWireTest {
      * by what its disk says keeps its past. That was so while a node was taken in anew.
      */
     private static void awaitOneOfThree(int... members) {
-        Awaitility.await("members of all groups").atMost(TestingNodes.PATIENCE).until(() -> {
-            List<String> voting = groups(members[0]).voting();
-            return Arrays.stream(members)
-                    .mapToObj(JournalDamageWireTest::groups)
-                    .allMatch(groups ->
-                            groups.voting().equals(voting) && groups.needing().isEmpty());
-        });
+        Awaitility.await("members of all groups")
+                .atMost(TestingProcessCluster.PATIENCE)
+                .until(() -> {
+                    List<String> voting = groups(members[0]).voting();
+                    return Arrays.stream(members)
+                            .mapToObj(JournalDamageWireTest::groups)
+                            .allMatch(groups -> groups.voting().equals(voting)
+                                    && groups.needing().isEmpty());
+                });
     }
 
     private static StoredGroups groups(int node) {
@@ -192,10 +196,12 @@ class JournalDamageWireTest {
         Files.write(journal, whole);
         nodes.start(node);
         nodes.awaitWhole(node, "S", 3);
-        Awaitility.await("the stream is there").atMost(TestingNodes.PATIENCE).until(() -> {
-            JsonNode state = nodes.info(node, "ALONE").path("state");
-            return state.path("messages").asLong() >= 1;
-        });
+        Awaitility.await("the stream is there")
+                .atMost(TestingProcessCluster.PATIENCE)
+                .until(() -> {
+                    JsonNode state = nodes.info(node, "ALONE").path("state");
+                    return state.path("messages").asLong() >= 1;
+                });
     }
 
     @Test
@@ -204,7 +210,7 @@ class JournalDamageWireTest {
         int node = (keeper + 1) % 3;
         long messages = nodes.messages(keeper, "S");
         // A checkpoint is what there is to compare with.
-        Awaitility.await("a checkpoint").atMost(TestingNodes.PATIENCE).until(() -> {
+        Awaitility.await("a checkpoint").atMost(TestingProcessCluster.PATIENCE).until(() -> {
             try (Stream<Path> files = Files.list(store(node).resolve("raft"))) {
                 return files.anyMatch(file -> file.toString().endsWith(".mark"));
             }

@@ -33,12 +33,12 @@ class KeptItemsWireTest {
         }
     }
 
-    private static Path store(TestingNodes nodes) {
+    private static Path store(TestingProcessCluster nodes) {
         return nodes.home(0).resolve("store/jetstream");
     }
 
     /** Leaves node 0 stopped, with a copy of the group of stream S where a diverged replica is kept. */
-    private static void setAside(TestingNodes nodes) throws Exception {
+    private static void setAside(TestingProcessCluster nodes) throws Exception {
         try (TestingClient a = nodes.connect(0, "a")) {
             a.stream("S", "'subjects':['s'],'num_replicas':2");
             a.consumer("S", "c", "'ack_policy':'explicit','num_replicas':2");
@@ -57,11 +57,11 @@ class KeptItemsWireTest {
 
     @Test
     void aDivergedCopyIsReportedWithoutAMetadataLeaderAndRestoredWithOne() throws Exception {
-        try (TestingNodes nodes = new TestingNodes(directory, 2, null, null)) {
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 2, null, null)) {
             nodes.startAll();
             setAside(nodes);
             nodes.start(0);
-            TestingNode node = nodes.node(0);
+            TestingNodeProcess node = nodes.node(0);
             node.awaitLog("Server is ready");
             JsonNode list = nodes.ask(0, LIST, "{\"cluster\":\"C1\"}");
             String id = list.at("/items/0/id").asText();
@@ -93,7 +93,8 @@ class KeptItemsWireTest {
     }
 
     /** Neither the item's own account nor another one sees or changes it. */
-    private static void assertTenantsAreRefused(TestingNodes nodes, String id, String request) throws Exception {
+    private static void assertTenantsAreRefused(TestingProcessCluster nodes, String id, String request)
+            throws Exception {
         for (String user : List.of("a", "b")) {
             try (TestingClient tenant = nodes.connect(0, user)) {
                 Subscription replies = tenant.nats().subscribe("_INBOX.tenant");
@@ -109,8 +110,8 @@ class KeptItemsWireTest {
         assertThat(nodes.ask(0, LIST, "").at("/items/0/id").asText()).isEqualTo(id);
     }
 
-    private static void assertALaterItemShowsInHealthUntilItIsRestored(TestingNodes nodes) throws Exception {
-        TestingNode node = nodes.node(0);
+    private static void assertALaterItemShowsInHealthUntilItIsRestored(TestingProcessCluster nodes) throws Exception {
+        TestingNodeProcess node = nodes.node(0);
         Path store = store(nodes);
         Files.move(nodes.home(0).resolve("later"), store.resolve("damaged/2"));
         TestingClient.eventually().until(() -> node.get("healthz").statusCode() == 503);
@@ -130,7 +131,7 @@ class KeptItemsWireTest {
         nodes.awaitReady();
     }
 
-    private static void assertAPurgeDeletesAnItem(TestingNodes nodes) throws Exception {
+    private static void assertAPurgeDeletesAnItem(TestingProcessCluster nodes) throws Exception {
         Path store = store(nodes);
         Files.move(nodes.home(0).resolve("last"), store.resolve("damaged/3"));
         TestingClient.eventually().until(() -> nodes.node(0).get("healthz").statusCode() == 503);

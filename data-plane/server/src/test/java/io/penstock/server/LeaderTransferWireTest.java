@@ -21,7 +21,7 @@ class LeaderTransferWireTest {
 
     @Test
     void everyRequestIsAnsweredWhileLeadershipIsTransferred() throws Exception {
-        try (TestingNodes nodes = new TestingNodes(directory, 3, null, null);
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             nodes.startAll();
             try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
@@ -33,7 +33,7 @@ class LeaderTransferWireTest {
                 Future<?> transfers = threads.submit(() -> stepDown(nodes, client));
                 List<Future<Void>> askers = new ArrayList<>();
                 for (int i = 0; i < 3; i++) {
-                    TestingNode node = nodes.node(i);
+                    TestingNodeProcess node = nodes.node(i);
                     askers.add(threads.submit(() -> askUntilDone(node, transfers)));
                 }
 
@@ -46,14 +46,14 @@ class LeaderTransferWireTest {
     }
 
     /** A step-down is refused while no follower is current. */
-    private static void stepDown(TestingNodes nodes, TestingClient client) {
+    private static void stepDown(TestingProcessCluster nodes, TestingClient client) {
         for (int i = 0; i < TRANSFERS; i++) {
             nodes.awaitWhole(0, "S", 3);
             client.require("STREAM.LEADER.STEPDOWN.S", "");
         }
     }
 
-    private static Void askUntilDone(TestingNode node, Future<?> transfers) throws Exception {
+    private static Void askUntilDone(TestingNodeProcess node, Future<?> transfers) throws Exception {
         try (TestingClient client = TestingClient.connect(node, "a")) {
             while (!transfers.isDone()) {
                 assertThat(client.ask("STREAM.MSG.GET.S", "{'seq':1}").has("type"))

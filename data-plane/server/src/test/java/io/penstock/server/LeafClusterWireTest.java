@@ -50,13 +50,13 @@ class LeafClusterWireTest {
         for (int i = 0; i < 2; i++) {
             String address = "127.0.0.1:" + ports.get(4 + i);
             // Each edge must stay with its node. An older nats-server cannot ignore the other's address.
-            TestingNode hub = sites.start(
+            TestingNodeProcess hub = sites.start(
                     asHub,
                     "hub" + i,
                     cluster("HUB", 0, i)
                             + "leafnodes { listen: \"%s\", no_advertise: %s, authorization { timeout: 5 } }"
                                     .formatted(address, asHub == OURS));
-            TestingNode edge = sites.start(
+            TestingNodeProcess edge = sites.start(
                     asHub == OURS ? REFERENCE : OURS,
                     "edge" + i,
                     cluster("EDGE", 2, i)

@@ -130,7 +130,7 @@ class LeafJetStreamWireTest {
     @EnumSource
     void copiesEveryMessageOnceAndInOrderOverALinkThatIsCut(TestingProgram asHub) throws Exception {
         TestingLink link = sites.keep(new TestingLink(port, 0));
-        TestingNode hubNode = sites.start(asHub, "hub", withDomain("hub") + listener());
+        TestingNodeProcess hubNode = sites.start(asHub, "hub", withDomain("hub") + listener());
         Connection hub = sites.connect(hubNode, "a");
         Connection edge = sites.connect(
                 sites.start(other(asHub), "edge", withDomain("edge") + remote("a", link.port(), "account: A")), "a");
@@ -169,7 +169,7 @@ class LeafJetStreamWireTest {
         String routes = IntStream.range(0, 3)
                 .mapToObj(i -> "\"nats://127.0.0.1:" + ports.get(i) + "\"")
                 .collect(Collectors.joining(","));
-        List<TestingNode> nodes = new ArrayList<>();
+        List<TestingNodeProcess> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             nodes.add(sites.start(
                     OURS, "hub" + i, withDomain("hub") + """
@@ -177,7 +177,7 @@ class LeafJetStreamWireTest {
          leafnodes { listen: "127.0.0.1:%d", authorization { timeout: 5 } }
          """.formatted(ports.get(i), routes, ports.get(3 + i))));
         }
-        nodes.forEach(TestingNode::awaitReady);
+        nodes.forEach(TestingNodeProcess::awaitReady);
         // The edge knows one node, and learns the others from it.
         String remote = remote("a", ports.get(3), "account: A");
         Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote), "a");
@@ -235,8 +235,8 @@ class LeafJetStreamWireTest {
     void aBacklogCrossesALinkOf50KilobitsWithoutAReconnect(TestingProgram asOrigin) throws Exception {
         TestingLink link = sites.keep(new TestingLink(port, SLOW_BYTES_PER_SECOND));
         String pings = "ping_interval: 1s\nping_max: 5\n";
-        TestingNode hubNode = sites.start(asOrigin, "hub", withDomain("hub") + listener() + pings);
-        TestingNode edgeNode = sites.start(
+        TestingNodeProcess hubNode = sites.start(asOrigin, "hub", withDomain("hub") + listener() + pings);
+        TestingNodeProcess edgeNode = sites.start(
                 other(asOrigin),
                 "edge",
                 withDomain("edge") + remote("a", link.port(), "account: A, compression: off") + pings);
@@ -264,7 +264,8 @@ class LeafJetStreamWireTest {
     void largeMessagesCrossARateLimitedLinkOnce() throws Exception {
         String limited = withDomain("hub").replace("A {", "A { rate_limits { bytes: 100000 },");
         Connection hub = sites.connect(sites.start(OURS, "hub", limited + listener()), "a");
-        TestingNode edgeNode = sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A"));
+        TestingNodeProcess edgeNode =
+                sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A"));
         Connection edge = sites.connect(edgeNode, "a");
         request(edge, "$JS.API.STREAM.CREATE.BIG", "{'name':'BIG'}");
         for (int i = 0; i < 2; i++) {
@@ -287,8 +288,8 @@ class LeafJetStreamWireTest {
         String hubText = withDomain("hub").replace("SYS {", "B { users: [{user: b, password: p}] }, SYS {") + listener()
                 + "default_js_domain { B: edge }";
         String edgeText = withDomain("edge") + remote("b", port, "account: A");
-        TestingNode hub = sites.start(OURS, "hub", hubText);
-        TestingNode edge = sites.start(REFERENCE, "edge", edgeText);
+        TestingNodeProcess hub = sites.start(OURS, "hub", hubText);
+        TestingNodeProcess edge = sites.start(REFERENCE, "edge", edgeText);
         Connection before = sites.connect(hub, "b");
         settle(before, sites.connect(edge, "a"));
         before.jetStreamManagement()
@@ -378,7 +379,7 @@ class LeafJetStreamWireTest {
         String users = withDomain("hub")
                 .replace(
                         "{user: a,", "{user: n, password: p, permissions { subscribe { deny: s.hidden } }}, {user: a,");
-        TestingNode node = sites.start(OURS, "hub", users + listener());
+        TestingNodeProcess node = sites.start(OURS, "hub", users + listener());
         Connection hub = sites.connect(node, "n");
         Connection edge = sites.connect(
                 sites.start(REFERENCE, "edge", withDomain("edge") + remote("n", port, "account: A")), "a");
@@ -404,7 +405,7 @@ class LeafJetStreamWireTest {
     @ParameterizedTest
     @EnumSource
     void aMessageThatASourceEnlargedLeavesTheLinkOpen(TestingProgram asEdge) throws Exception {
-        TestingNode node = sites.start(OURS, "hub", withDomain("hub") + listener());
+        TestingNodeProcess node = sites.start(OURS, "hub", withDomain("hub") + listener());
         Connection hub = sites.connect(node, "a");
         Connection edge =
                 sites.connect(sites.start(asEdge, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");

@@ -62,7 +62,7 @@ class LeafWireTest {
     @AutoClose
     private static TestingSites shared;
 
-    private static TestingNode ours;
+    private static TestingNodeProcess ours;
     private static String tlsServer;
     private static String tlsClient;
 
@@ -103,7 +103,7 @@ class LeafWireTest {
         return "remotes: [{url: \"%s\", first_info_timeout: 10s, %s}]".formatted(url, more);
     }
 
-    private TestingNode realEdge(String user, String more) throws Exception {
+    private TestingNodeProcess realEdge(String user, String more) throws Exception {
         return sites.start(
                 REFERENCE,
                 "edge",
@@ -126,9 +126,9 @@ class LeafWireTest {
         String remoteKeys = Objects.toString(ofRemote, "").replace("@CLIENT", tlsClient);
         int listener = scheme.equals("ws") ? 1 : 0;
         String url = scheme + "://a:p@127.0.0.1:";
-        TestingNode hub = sites.start(REFERENCE, "hub", configuration(2, hubKeys, ""));
+        TestingNodeProcess hub = sites.start(REFERENCE, "hub", configuration(2, hubKeys, ""));
         configure(remote(url + PORTS.get(2 + listener), "account: A, " + remoteKeys) + "\n" + hubKeys, "");
-        TestingNode edge =
+        TestingNodeProcess edge =
                 sites.start(REFERENCE, "edge", "leafnodes { " + remote(url + PORTS.get(listener), remoteKeys) + " }");
         Connection here = sites.connect(ours, "a");
 
@@ -175,7 +175,7 @@ class LeafWireTest {
     @Test
     void appliesPermissionsAndDenyListsInBothRoles() throws Exception {
         String denials = "deny_imports: down.noise, deny_exports: up.private";
-        TestingNode hub = sites.start(REFERENCE, "hub", configuration(2, "", ""));
+        TestingNodeProcess hub = sites.start(REFERENCE, "hub", configuration(2, "", ""));
         configure(remote("nats://narrow:p@127.0.0.1:" + PORTS.get(2), denials + ", account: SYS"), "");
         assertNarrow(sites.connect(hub, "a"), sites.connect(ours, "sys"));
         assertNarrow(sites.connect(ours, "a"), sites.connect(realEdge("narrow", denials), (String) null));
@@ -205,7 +205,7 @@ class LeafWireTest {
         Connection tenant = sites.connect(ours, "t");
         Connection here = sites.connect(ours, "a");
         for (int start = 0; start < 2; start++) {
-            try (TestingNode edge = realEdge("a", "")) {
+            try (TestingNodeProcess edge = realEdge("a", "")) {
                 Connection there = sites.connect(edge, (String) null);
                 List<Subscription> all =
                         List.of(there.subscribe("in.t.x"), there.subscribe("in.>"), there.subscribe("in.t.*", "q"));
@@ -257,7 +257,7 @@ class LeafWireTest {
         String seed = "nkey: " + new String(key.seed(), StandardCharsets.US_ASCII);
         shared.reload(
                 ours, "ours", configuration(0, "min_version: \"99.0.0\"", "").replace("timeout: 5 }", users));
-        TestingNode edge = sites.start(REFERENCE, "edge", "leafnodes { " + remote(url, seed) + " }");
+        TestingNodeProcess edge = sites.start(REFERENCE, "edge", "leafnodes { " + remote(url, seed) + " }");
         edge.awaitLog("minimum version required is \"99.0.0\"");
         edge.close();
 
@@ -285,16 +285,16 @@ class LeafWireTest {
                 leafnodes { listen: "127.0.0.1:%%d", authorization { timeout: 5 }, tls { %1$s, %2$s, verify: true, %3$s }
                             %%s }
                 """.formatted(pinned.settings(), trust, pin);
-        TestingNode real = sites.start(REFERENCE, "hub", hubs.formatted(ports.get(2), ports.get(3), ""));
+        TestingNodeProcess real = sites.start(REFERENCE, "hub", hubs.formatted(ports.get(2), ports.get(3), ""));
         String up = remote("wss://127.0.0.1:" + ports.get(2), "account: A, " + login.formatted(pin));
-        TestingNode node = sites.start(OURS, "node", hubs.formatted(ports.get(0), ports.get(1), up));
+        TestingNodeProcess node = sites.start(OURS, "node", hubs.formatted(ports.get(0), ports.get(1), up));
         node.allowError("the certificate is not in pinned_certs").allowError("the hub's certificate is not pinned");
         Connection here = sites.connect(node, "a");
         exchange(here, sites.connect(real, "a"));
 
         for (String url : List.of("wss://127.0.0.1:" + ports.get(0), "tls://127.0.0.1:" + ports.get(1))) {
             String dials = "leafnodes { " + remote(url, login.formatted(pinned.settings())) + " }";
-            TestingNode edge = sites.start(REFERENCE, url.substring(0, 3), dials);
+            TestingNodeProcess edge = sites.start(REFERENCE, url.substring(0, 3), dials);
             exchange(sites.connect(edge, (String) null), here);
         }
         assertThat(node.json("leafz").findValuesAsText("user")).contains(key.publicKey());
@@ -331,7 +331,7 @@ class LeafWireTest {
     void refusesAUserOfAnotherConnectionTypeAndLinksAboveTheLimit() throws Exception {
         ours.allowError("maximum account active connections exceeded");
         configure("", "limits { max_leafnodes: 0 }");
-        TestingNode edge = realEdge("client", "");
+        TestingNodeProcess edge = realEdge("client", "");
         edge.awaitLog("Authorization Violation");
         edge.close();
         realEdge("a", "").awaitLog("maximum account active connections exceeded");
@@ -342,7 +342,7 @@ class LeafWireTest {
         // The other server starts later.
         ours.allowError("Loop detected for leafnode").allowError("Connection refused: /127.0.0.1:" + PORTS.get(2));
         configure(remote("nats://a:p@127.0.0.1:" + PORTS.get(2), "account: A"), "");
-        TestingNode other = sites.start(
+        TestingNodeProcess other = sites.start(
                 REFERENCE, "other", configuration(2, remote("nats://a:p@127.0.0.1:" + PORTS.get(0), "account: A"), ""));
         await("a loop", () -> (other.log() + ours.log()).contains("Loop detected for leafnode account=\"A\""));
         configure("", "");
@@ -355,7 +355,7 @@ class LeafWireTest {
         Connection system = sites.connect(ours, "sys");
         Subscription events = system.subscribe("$SYS.ACCOUNT.A.*");
         system.flush(PATIENCE);
-        TestingNode hub = sites.start(REFERENCE, "hub", configuration(2, "", ""));
+        TestingNodeProcess hub = sites.start(REFERENCE, "hub", configuration(2, "", ""));
         configure(remote("nats://a:p@127.0.0.1:" + PORTS.get(2), "account: A"), "");
         awaitLinks(hub, 1);
         awaitLinks(ours, 1);
@@ -385,7 +385,7 @@ class LeafWireTest {
     /** The second half of LEA-07, and the users of the leaf node port. */
     @Test
     void logsInWithATokenAndWithUsersOfThePort() throws Exception {
-        TestingNode hub = sites.start(
+        TestingNodeProcess hub = sites.start(
                 REFERENCE,
                 "hub",
                 "authorization { token: s3 }\nleafnodes { listen: \"127.0.0.1:%d\" }".formatted(PORTS.get(2)));
@@ -395,10 +395,10 @@ class LeafWireTest {
                 "ours",
                 own.replace("timeout: 5 }", "timeout: 5, users: [{user: site, password: p, account: A}] }"));
         awaitLinks(hub, 1);
-        TestingNode stranger = realEdge("a", "");
+        TestingNodeProcess stranger = realEdge("a", "");
         stranger.awaitLog("Authorization Violation");
         stranger.close();
-        TestingNode edge = realEdge("site", "");
+        TestingNodeProcess edge = realEdge("site", "");
         settle(sites.connect(edge, (String) null), sites.connect(ours, "a"));
 
         configure("", "");
@@ -412,12 +412,13 @@ class LeafWireTest {
                 "leafnodes { listen: \"127.0.0.1:%d\", authorization { timeout: 5 } }".formatted(PORTS.get(2));
         String creds = "credentials: \"%s\"".formatted(identities.credentials("a"));
         String url = "nats://127.0.0.1:" + PORTS.get(2);
-        TestingNode hub = sites.start(OURS, "hub", identities.configuration(directory.resolve("jwt")) + listener);
+        TestingNodeProcess hub =
+                sites.start(OURS, "hub", identities.configuration(directory.resolve("jwt")) + listener);
         Connection system = sites.connect(
                 hub,
                 Options.builder().credentialPath(identities.credentials("sys").toString()));
         system.request("$SYS.REQ.CLAIMS.UPDATE", bytes(identities.accountJwt()), PATIENCE);
-        TestingNode edge = sites.start(REFERENCE, "edge", "leafnodes { " + remote(url, creds) + " }");
+        TestingNodeProcess edge = sites.start(REFERENCE, "edge", "leafnodes { " + remote(url, creds) + " }");
         configure(remote(url, creds + ", account: A"), "");
 
         exchange(sites.connect(edge, (String) null), sites.connect(ours, "a"));

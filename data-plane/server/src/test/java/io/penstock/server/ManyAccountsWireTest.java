@@ -26,13 +26,13 @@ class ManyAccountsWireTest {
     private static Path directory;
 
     private static TestingIdentities identities;
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
     private static TestingClient system;
 
     @BeforeAll
     static void form() throws Exception {
         identities = new TestingIdentities(directory);
-        nodes = new TestingNodes(directory, NODES, identities, null);
+        nodes = new TestingProcessCluster(directory, NODES, identities, null);
         nodes.startAll();
         system = connect("sys", 0);
         push("first");

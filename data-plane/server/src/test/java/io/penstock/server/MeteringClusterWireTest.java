@@ -25,14 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("wire")
 @SuppressWarnings("try") // close() of a client may be interrupted; the test then fails anyway
 class MeteringClusterWireTest {
-    private static final Duration PATIENCE = TestingNodes.PATIENCE;
+    private static final Duration PATIENCE = TestingProcessCluster.PATIENCE;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void form(@TempDir Path directory) throws IOException {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.configure("metering { account: B, interval: \"500ms\" }\n");
         nodes.startAll();
     }

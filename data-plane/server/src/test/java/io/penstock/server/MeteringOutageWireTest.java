@@ -37,19 +37,19 @@ class MeteringOutageWireTest {
                 """.formatted(directory.resolve("store"), metering));
     }
 
-    private TestingNode start(String metering) throws IOException {
-        return TestingNode.start(directory, "-c", configure(metering).toString());
+    private TestingNodeProcess start(String metering) throws IOException {
+        return TestingNodeProcess.start(directory, "-c", configure(metering).toString());
     }
 
-    private static void publish(TestingNode node, int bytes) throws Exception {
+    private static void publish(TestingNodeProcess node, int bytes) throws Exception {
         try (Connection client = Nats.connect(client(node, "a").build())) {
             client.publish("a", new byte[bytes]);
-            client.flush(TestingNodes.PATIENCE);
+            client.flush(TestingProcessCluster.PATIENCE);
         }
     }
 
     private void fillAndReserveAllStorage() throws Exception {
-        try (TestingNode node = start("");
+        try (TestingNodeProcess node = start("");
                 Connection client = Nats.connect(client(node, "a").build())) {
             client.jetStreamManagement()
                     .addStream(StreamConfiguration.builder().name("FULL").build());
@@ -73,14 +73,14 @@ class MeteringOutageWireTest {
     @Test
     void reportsOnceMoreAtShutdownThoughTenantsHaveTakenAllStorage() throws Exception {
         fillAndReserveAllStorage();
-        try (TestingNode node = start("metering { account: m, interval: \"5m\" }");
+        try (TestingNodeProcess node = start("metering { account: m, interval: \"5m\" }");
                 TestingUsage usage = new TestingUsage(client(node, "m").noReconnect())) {
             eventually(() -> assertThat(usage.total("a", "stored_bytes")).isGreaterThan(4_190_000));
             publish(node, 1_234);
             node.terminate();
             assertThat(node.awaitExit()).isZero();
         }
-        try (TestingNode node = start("");
+        try (TestingNodeProcess node = start("");
                 TestingUsage usage = new TestingUsage(client(node, "m"))) {
             usage.await("a", "in_bytes", 1_234);
         }
@@ -88,7 +88,7 @@ class MeteringOutageWireTest {
 
     @Test
     void losesNothingWhileTheStreamIsFullOrGoneAndGrowsItAtAReload() throws Exception {
-        try (TestingNode node = start("metering { account: m, interval: \"200ms\" }");
+        try (TestingNodeProcess node = start("metering { account: m, interval: \"200ms\" }");
                 TestingUsage usage = new TestingUsage(client(node, "m"))) {
             publish(node, 100);
             usage.await("a", "in_bytes", 100);

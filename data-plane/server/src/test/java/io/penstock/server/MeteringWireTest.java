@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("wire")
 @SuppressWarnings("try") // close() of a client may be interrupted; the test then fails anyway
 class MeteringWireTest {
-    private static final Duration PATIENCE = TestingNodes.PATIENCE;
+    private static final Duration PATIENCE = TestingProcessCluster.PATIENCE;
 
     /** Each way through the outbox: copied in a block, written to the buffer, shared. */
     private static final int[] SIZES = {0, 1, 100, 511, 512, 9_000, 16_384, 200_000};
@@ -57,7 +57,7 @@ class MeteringWireTest {
     private static Path directory;
     private static TestingAuthority authority;
     private static String certificate;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static TestingUsage usage;
 
     @BeforeAll
@@ -67,7 +67,7 @@ class MeteringWireTest {
         certificate = authority
                 .issue(TestingAuthority.EC, "/CN=server", TestingAuthority.LOCAL)
                 .settings();
-        node = TestingNode.start(shared, "-c", configure("gone").toString());
+        node = TestingNodeProcess.start(shared, "-c", configure("gone").toString());
         usage = new TestingUsage(client(node, "m"));
     }
 

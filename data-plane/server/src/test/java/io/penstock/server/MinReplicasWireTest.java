@@ -18,13 +18,15 @@ class MinReplicasWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void form() throws IOException, InterruptedException {
-        assertThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assertThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         TestingIdentities identities = new TestingIdentities(directory);
-        nodes = new TestingNodes(directory, 3, identities, null);
+        nodes = new TestingProcessCluster(directory, 3, identities, null);
         nodes.startAll();
         nodes.push(identities.accountJwt("penstock.min_replicas:3"));
         nodes.succeed(0, "stream", "add", "ORDERS", "--subjects=orders.>", "--defaults");

@@ -26,14 +26,14 @@ class MirrorsClusterWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     /** Connected to n0, which no test stops. */
     private static TestingClient ours;
 
     @BeforeAll
     static void form() throws IOException, InterruptedException {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.startAll();
         ours = TestingClient.connect(nodes.node(0), "a");
     }
@@ -129,7 +129,7 @@ class MirrorsClusterWireTest {
                 leafnodes { listen: "127.0.0.1:%d", compression: off }
                 """.formatted(home.resolve("store"), leafPort);
         // The relay reaches one node, so our streams are placed there.
-        try (TestingNode server = TestingProgram.REFERENCE.start(home, configuration);
+        try (TestingNodeProcess server = TestingProgram.REFERENCE.start(home, configuration);
                 TestingClient real = TestingClient.connect(server, "a");
                 TestingRelay _ = new TestingRelay(
                         leafPort, nodes.routePort(0), nodes.node(0).port("nats"))) {

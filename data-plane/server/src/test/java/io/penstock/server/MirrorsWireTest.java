@@ -41,7 +41,7 @@ class MirrorsWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNode node;
+    private static TestingNodeProcess node;
 
     private TestingClient a;
     private TestingClient b;
@@ -247,7 +247,9 @@ class MirrorsWireTest {
 
     @Test
     void theCommandLineMirrorsAndSourcesABucket() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         nats("kv add first");
         nats("kv put first colour blue");
         nats("kv add second --mirror first");

@@ -3,7 +3,7 @@ package io.penstock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,16 +28,16 @@ class MonitoringFieldsTest {
     @TempDir
     private static Path directory;
 
-    private TestingNode ours;
-    private TestingNode theirs;
+    private TestingNodeProcess ours;
+    private TestingNodeProcess theirs;
     private Client ourClient;
     private Client theirClient;
 
     @BeforeAll
     void startBoth() throws Exception {
-        ours = TestingNode.start(
+        ours = TestingNodeProcess.start(
                 prepare("ours"), "-c", directory.resolve("ours/server.conf").toString());
-        theirs = TestingNode.start(
+        theirs = TestingNodeProcess.start(
                 realServer(),
                 prepare("theirs"),
                 "-c",
@@ -52,7 +52,7 @@ class MonitoringFieldsTest {
             ourClient.close();
             theirClient.close();
         }
-        TestingNode.closeAll(Arrays.asList(ours, theirs));
+        TestingNodeProcess.closeAll(Arrays.asList(ours, theirs));
     }
 
     private Path prepare(String name) throws IOException {
@@ -75,7 +75,7 @@ class MonitoringFieldsTest {
     }
 
     /** The same on both sides: a stream with a message and a consumer, a subscriber that stays, a client that goes. */
-    private static Client session(TestingNode node) throws IOException {
+    private static Client session(TestingNodeProcess node) throws IOException {
         Client client = node.connect("");
         client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\"}");
         client.request("s", "hello");

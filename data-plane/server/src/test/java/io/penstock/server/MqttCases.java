@@ -95,7 +95,7 @@ abstract class MqttCases {
         return subscribed(connect(connect), filter, options);
     }
 
-    Connection nats(TestingNode node, String user) throws IOException, InterruptedException {
+    Connection nats(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         return keep(Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
                 .userInfo(user, "p")

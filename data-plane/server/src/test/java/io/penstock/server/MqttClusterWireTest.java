@@ -46,7 +46,7 @@ class MqttClusterWireTest extends MqttCases {
     private static final int[] ports = new int[NODES];
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     private static TestingIdentities identities;
     private static String token;
@@ -59,7 +59,7 @@ class MqttClusterWireTest extends MqttCases {
     static void start(@TempDir Path directory) throws Exception {
         identities = new TestingIdentities(directory);
         token = identities.bearer(NKeyPair.generate(KeyType.USER, RANDOM));
-        nodes = new TestingNodes(directory, NODES, identities, null);
+        nodes = new TestingProcessCluster(directory, NODES, identities, null);
         nodes.configure("mqtt { listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\" }");
         nodes.startAll();
         awaitHealthy();

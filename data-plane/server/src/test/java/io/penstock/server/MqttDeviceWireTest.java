@@ -60,7 +60,7 @@ class MqttDeviceWireTest extends MqttCases {
     @AutoClose
     private static TestingSites sites;
 
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static int port;
     private static String plainUser;
     private static Connection system;

@@ -41,7 +41,7 @@ class MqttListenerWireTest {
     private static String certificate;
 
     @AutoClose
-    private static TestingNode node;
+    private static TestingNodeProcess node;
 
     @BeforeAll
     static void start() throws Exception {

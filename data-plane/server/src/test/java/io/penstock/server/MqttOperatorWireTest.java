@@ -63,7 +63,7 @@ class MqttOperatorWireTest extends MqttCases {
     @AutoClose
     private static TestingSites sites;
 
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static int port;
     private static Connection tenant;
     private static Connection control;
@@ -161,7 +161,7 @@ class MqttOperatorWireTest extends MqttCases {
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "mqtt.a", "puback.a"})
     void aNatsClientCannotNameAnInboxAsItsReply(String suffix) throws Exception {
-        try (TestingNode.Client client = node.connect(",\"jwt\":\"" + target.password() + "\"")) {
+        try (TestingNodeProcess.Client client = node.connect(",\"jwt\":\"" + target.password() + "\"")) {
             client.send("PUB " + PURGE + " " + Management.INBOX_PREFIX + suffix + " 0\r\n\r\n");
             client.ping();
         }

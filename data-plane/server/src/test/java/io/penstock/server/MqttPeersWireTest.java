@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("wire")
 class MqttPeersWireTest {
     private static TestingSites sites;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static Target nats;
     private static Target mosquitto;
 

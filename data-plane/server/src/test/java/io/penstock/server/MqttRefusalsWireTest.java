@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("wire")
 class MqttRefusalsWireTest extends MqttCases {
     private static TestingSites sites;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
 
     private Connection nats;
 

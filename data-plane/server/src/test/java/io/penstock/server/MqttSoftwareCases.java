@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What bridges, hubs and tools do with their default settings. */
 abstract class MqttSoftwareCases extends MqttCases {
-    private final TestingNode node;
+    private final TestingNodeProcess node;
 
-    MqttSoftwareCases(Target target, TestingNode node) {
+    MqttSoftwareCases(Target target, TestingNodeProcess node) {
         super(target);
         this.node = node;
     }

@@ -26,9 +26,9 @@ abstract class MqttSubjectCases extends MqttCases {
             }
             """;
 
-    private final TestingNode node;
+    private final TestingNodeProcess node;
 
-    MqttSubjectCases(Target target, TestingNode node) {
+    MqttSubjectCases(Target target, TestingNodeProcess node) {
         super(target);
         this.node = node;
     }

@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What neither peer does the same way: tenants, permissions, limits, streams and NATS services, with MQTT 5. */
 abstract class MqttTenantCases extends MqttCases {
-    private final TestingNode node;
+    private final TestingNodeProcess node;
 
-    MqttTenantCases(Target target, TestingNode node) {
+    MqttTenantCases(Target target, TestingNodeProcess node) {
         super(target);
         this.node = node;
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("wire")
 class MqttWireTest {
     private static TestingSites sites;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static int port;
     private static int leafPort;
     private static int upstreamPort;
@@ -202,7 +202,8 @@ class MqttWireTest {
 
         private Peer reference(String name, String link) throws Exception {
             int mqttPort = FreePorts.take(1).getFirst();
-            TestingNode server = keep(sites.start(TestingProgram.REFERENCE, name, """
+            TestingNodeProcess server =
+                    keep(sites.start(TestingProgram.REFERENCE, name, """
                     jetstream { store_dir: "@STORE@", domain: %s }
                     mqtt { listen: "127.0.0.1:%d" }
                     authorization { user: linked, password: p, timeout: 10 }
@@ -223,7 +224,7 @@ class MqttWireTest {
         @Test
         void aSiteServesDevicesOverTlsAndKeepsItsOwnSessions(@TempDir Path directory) throws Exception {
             TestingPem pem = new TestingPem(directory);
-            TestingNode site = keep(sites.start(
+            TestingNodeProcess site = keep(sites.start(
                     TestingProgram.OURS, "site", """
                     jetstream { store_dir: "@STORE@", domain: site }
                     mqtt { listen: "127.0.0.1:-1", %s }
@@ -265,7 +266,7 @@ class MqttWireTest {
             }
         }
 
-        private MqttWireClient resume(TestingNode site, SocketFactory tls) throws IOException {
+        private MqttWireClient resume(TestingNodeProcess site, SocketFactory tls) throws IOException {
             MqttWireClient client =
                     keep(new MqttWireClient(tls.createSocket(InetAddress.getLoopbackAddress(), site.port("mqtt")), V5));
             assertThat(client.handshake(id("press").persistent())).hasToString("CONNACK");

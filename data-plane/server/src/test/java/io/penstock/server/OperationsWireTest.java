@@ -74,7 +74,7 @@ class OperationsWireTest {
         assertThat(resolver).doesNotExist();
     }
 
-    private static JsonNode ask(TestingNode.Client client, String endpoint, String body) throws IOException {
+    private static JsonNode ask(TestingNodeProcess.Client client, String endpoint, String body) throws IOException {
         return JSON.readTree(client.request("$SYS.REQ.SERVER.PING." + endpoint, body))
                 .path("data");
     }
@@ -85,8 +85,8 @@ class OperationsWireTest {
         String configuration = "jetstream { store_dir: \"" + directory + "\" }\nsystem_account: SYS\n"
                 + "accounts { SYS { users: [{user: s, password: s}] }, A { jetstream: enabled } }\n"
                 + "authorization { timeout: 10 }";
-        try (TestingNode node = program.start(directory, configuration);
-                TestingNode.Client system = node.connect(",\"user\":\"s\",\"pass\":\"s\"")) {
+        try (TestingNodeProcess node = program.start(directory, configuration);
+                TestingNodeProcess.Client system = node.connect(",\"user\":\"s\",\"pass\":\"s\"")) {
             assertThat(ask(system, "IPQUEUESZ", "{\"all\":true}").findValues("pending"))
                     .isNotEmpty();
             assertThat(ask(system, "IPQUEUESZ", "{\"all\":true,\"filter\":\"no such queue\"}"))
@@ -125,7 +125,7 @@ class OperationsWireTest {
     @ParameterizedTest
     @EnumSource
     void aLimitOfZeroConnectionsAdmitsNobody(TestingProgram program) throws Exception {
-        try (TestingNode node = program.start(directory, "max_connections: 0");
+        try (TestingNodeProcess node = program.start(directory, "max_connections: 0");
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port("nats"))) {
             socket.setSoTimeout(90_000);
             assertThat(socket.getInputStream().readAllBytes())
@@ -140,11 +140,11 @@ class OperationsWireTest {
         TestingProgram dialling = dialled == TestingProgram.OURS ? TestingProgram.REFERENCE : TestingProgram.OURS;
         String member = "server_name: %s\nhttp: \"127.0.0.1:-1\"\n"
                 + "cluster { name: c, listen: \"127.0.0.1:-1\", routes: [%s] }";
-        try (TestingNode first = dialled.start(directory.resolve("first"), member.formatted(dialled, ""));
-                TestingNode second = dialling.start(
+        try (TestingNodeProcess first = dialled.start(directory.resolve("first"), member.formatted(dialled, ""));
+                TestingNodeProcess second = dialling.start(
                         directory.resolve("second"),
                         member.formatted(dialling, "\"nats://127.0.0.1:" + first.port("cluster") + "\""))) {
-            TestingNode ours = dialled == TestingProgram.OURS ? first : second;
+            TestingNodeProcess ours = dialled == TestingProgram.OURS ? first : second;
             ours.allowError("Rejecting route, server \"REFERENCE\"");
 
             ours.awaitLog("server \"REFERENCE\" is nats-server 2.");

@@ -50,7 +50,7 @@ class PasswordWireTest {
     private static TestingSites sites;
 
     private static TestingIdentities identities;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static Connection system;
 
     private final NKeyPair account = pair(KeyType.ACCOUNT);
@@ -113,7 +113,7 @@ class PasswordWireTest {
         Subscription events = system.subscribe("$SYS.ACCOUNT." + account.publicKey() + ".CONNECT");
         system.flush(PATIENCE);
         for (String name : List.of("pass", "auth_token", "user")) {
-            try (TestingNode.Client client = node.connect(field(name, password + "\\n"))) {
+            try (TestingNodeProcess.Client client = node.connect(field(name, password + "\\n"))) {
                 client.ping();
                 String event = new String(events.nextMessage(PATIENCE).getData(), StandardCharsets.UTF_8);
                 assertThat(event).contains(user.subject()).doesNotContain(password);
@@ -130,8 +130,9 @@ class PasswordWireTest {
         String othersPassword = IssuedPassword.generate(RANDOM);
         push(claims(other).build());
         UserClaims neighbour = issue(other, othersPassword);
-        try (TestingNode.Client theirs = node.connect(field("auth_token", othersPassword));
-                TestingNode.Client ours = node.connect(field("user", neighbour.subject()) + field("pass", password))) {
+        try (TestingNodeProcess.Client theirs = node.connect(field("auth_token", othersPassword));
+                TestingNodeProcess.Client ours =
+                        node.connect(field("user", neighbour.subject()) + field("pass", password))) {
             theirs.send("SUB * 1\r\n");
             theirs.ping();
             ours.send("PUB ours 0\r\n\r\nPUB denied 0\r\n\r\n");
@@ -157,7 +158,7 @@ class PasswordWireTest {
 
     @Test
     void anEarlierRevocationOfAllUsersLeavesItConnected() throws Exception {
-        try (TestingNode.Client client = node.connect(field("pass", password))) {
+        try (TestingNodeProcess.Client client = node.connect(field("pass", password))) {
             client.send("SUB a 1\r\n");
             client.ping();
             push(claims(account)
@@ -178,7 +179,7 @@ class PasswordWireTest {
         push(withCallout(user.subject()).toBuilder()
                 .limits(AccountLimits.UNLIMITED)
                 .build());
-        try (TestingNode.Client service = node.connect(field("pass", password))) {
+        try (TestingNodeProcess.Client service = node.connect(field("pass", password))) {
             service.send("SUB $SYS.REQ.USER.AUTH 1\r\n");
             service.ping();
             try (var _ = node.connect(field("jwt", identities.bearerIn(account)) + field("auth_token", password))) {
@@ -194,7 +195,7 @@ class PasswordWireTest {
         issue(account, ofDevice);
         assertRefused(ofDevice, "unknown password or token");
         assertRefused("psw_" + ofDevice, "unknown password or token");
-        try (var leaf = new TestingNode.Client(
+        try (var leaf = new TestingNodeProcess.Client(
                 node.json("varz").at("/leaf/port").asInt(), ",\"lang\":\"\"" + field("pass", password))) {
             assertThat(leaf.await("-ERR")).isEqualTo(VIOLATION);
         }
@@ -202,7 +203,7 @@ class PasswordWireTest {
     }
 
     private void assertEndedBy(AccountClaims change, String error, String cause) throws Exception {
-        try (TestingNode.Client client = node.connect(field("auth_token", password))) {
+        try (TestingNodeProcess.Client client = node.connect(field("auth_token", password))) {
             client.ping();
             push(change);
             assertThat(client.await("-ERR")).contains(error);
@@ -212,7 +213,7 @@ class PasswordWireTest {
     }
 
     private static void assertRefused(String secret, String cause) throws Exception {
-        try (TestingNode.Client client = node.connect(field("pass", secret))) {
+        try (TestingNodeProcess.Client client = node.connect(field("pass", secret))) {
             assertThat(client.await("-ERR")).isEqualTo(VIOLATION);
         }
         node.awaitLog(cause);

@@ -39,11 +39,11 @@ class PausesWireTest {
         LEADER_STOPS
     }
 
-    private TestingNodes nodes;
+    private TestingProcessCluster nodes;
 
     @BeforeAll
     void form(@TempDir Path directory) throws Exception {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.startAll();
     }
 

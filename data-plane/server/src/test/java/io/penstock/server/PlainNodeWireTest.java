@@ -2,7 +2,7 @@ package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import io.penstock.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,11 +24,11 @@ class PlainNodeWireTest {
     private Path directory;
 
     private final List<Integer> routes = FreePorts.take(4);
-    private final List<TestingNode> nodes = new ArrayList<>();
+    private final List<TestingNodeProcess> nodes = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        TestingNode.closeAll(nodes);
+        TestingNodeProcess.closeAll(nodes);
     }
 
     private void start(int node) throws IOException {
@@ -46,7 +46,7 @@ class PlainNodeWireTest {
                 cluster { name: C, listen: "127.0.0.1:%d", routes: [%s] }
                 %s
                 """.formatted(node, routes.get(node), others, jetStream));
-        nodes.add(TestingNode.start(home, "-c", file.toString()));
+        nodes.add(TestingNodeProcess.start(home, "-c", file.toString()));
     }
 
     @Test
@@ -54,7 +54,7 @@ class PlainNodeWireTest {
         for (int node = 0; node <= PLAIN; node++) {
             start(node);
         }
-        nodes.forEach(TestingNode::awaitReady);
+        nodes.forEach(TestingNodeProcess::awaitReady);
         assertThat(nodes.getFirst().json("jsz").at("/meta_cluster/cluster_size").asInt())
                 .isEqualTo(3);
 

@@ -58,16 +58,18 @@ class PlanEnforcementWireTest {
     private static TestingIdentities identities;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<String> errors = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     static void form() throws Exception {
-        assertThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assertThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         identities = new TestingIdentities(directory);
-        nodes = new TestingNodes(directory, 3, identities, null);
+        nodes = new TestingProcessCluster(directory, 3, identities, null);
         nodes.startAll();
         push(-1, -1, -1);
         nodes.succeed(0, "stream", "add", "FIRST", "--subjects=first", "--replicas=3", "--defaults");
@@ -92,7 +94,7 @@ class PlanEnforcementWireTest {
     private static void await(String what, ThrowingRunnable assertion) {
         Awaitility.await(what)
                 .pollInSameThread()
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .ignoreExceptions()
                 .untilAsserted(assertion);
     }
@@ -140,7 +142,7 @@ class PlanEnforcementWireTest {
     }
 
     private static void refused(String reason, int node, String... arguments) {
-        TestingNodes.Output output = nodes.user(node, arguments);
+        TestingProcessCluster.Output output = nodes.user(node, arguments);
         assertThat(output.text()).contains(reason);
         assertThat(output.code()).as(output.text()).isNotZero();
     }
@@ -148,7 +150,7 @@ class PlanEnforcementWireTest {
     /** Starts a subscriber of the command-line client, which writes to the file. */
     private static Process subscriber(Path output) throws IOException {
         return new ProcessBuilder(
-                        TestingNodes.cli().toString(),
+                        TestingProcessCluster.cli().toString(),
                         "--no-context",
                         "--server=nats://127.0.0.1:" + nodes.node(1).port("nats"),
                         "--creds=" + identities.credentials("a"),

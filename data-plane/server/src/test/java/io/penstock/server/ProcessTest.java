@@ -3,7 +3,7 @@ package io.penstock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import io.penstock.testkit.ServerProcess.Outcome;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -38,7 +38,7 @@ class ProcessTest {
                 websocket { port: -1, no_tls: true }
                 jetstream { max_file_store: 1MB, max_memory_store: 1MB, store_dir: "%s" }
                 """.formatted(directory.resolve("store")));
-        try (TestingNode node = TestingNode.start(directory, "-c", file.toString())) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-c", file.toString())) {
             JsonNode ports = node.ports();
 
             assertThat(ports.get("nats").get(0).asText()).startsWith("nats://127.0.0.1:");
@@ -59,7 +59,7 @@ class ProcessTest {
         Path file = file("port: -1\njetstream {\n    store_dir=" + directory.resolve("store") + "\n}\n");
         Path pid = directory.resolve("server.pid");
         Path log = directory.resolve("server.log");
-        try (TestingNode node = TestingNode.start(
+        try (TestingNodeProcess node = TestingNodeProcess.start(
                 directory, "--config", file.toString(), "-js", "-P", pid.toString(), "-l", log.toString())) {
             int port = node.port("nats");
 
@@ -76,7 +76,7 @@ class ProcessTest {
     @Test
     void keepsAcknowledgedMessagesWhenKilled() throws Exception {
         String store = directory.resolve("store").toString();
-        try (TestingNode node = TestingNode.start(directory, "-p", "-1", "-js", "-sd", store)) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-p", "-1", "-js", "-sd", store)) {
             try (Client client = node.connect("")) {
                 client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\"}");
                 for (int i = 1; i <= 10; i++) {
@@ -96,7 +96,7 @@ class ProcessTest {
     @Test
     void deliversNothingAgainThatWasAcknowledgedBeforeItIsTerminated() throws Exception {
         String store = directory.resolve("store").toString();
-        try (TestingNode node = TestingNode.start(directory, "-p", "-1", "-js", "-sd", store)) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-p", "-1", "-js", "-sd", store)) {
             try (Client client = node.connect("")) {
                 client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\"}");
                 client.request(
@@ -131,7 +131,7 @@ class ProcessTest {
     void reloadsUsersAndLoggingAndRefusesWhatItCannot() throws Exception {
         String fixed = "port: -1\n";
         Path file = file(fixed + "authorization { users: [ {user: a, password: a}, {user: b, password: b} ] }\n");
-        try (TestingNode node = TestingNode.start(directory, "-c", file.toString());
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-c", file.toString());
                 Client kept = node.connect(",\"user\":\"a\",\"pass\":\"a\"");
                 Client gone = node.connect(",\"user\":\"b\",\"pass\":\"b\"")) {
             node.allowError("config reload not supported for MaxPending");
@@ -158,7 +158,7 @@ class ProcessTest {
     @Test
     void opensTheLogAnew() throws Exception {
         Path log = directory.resolve("server.log");
-        try (TestingNode node = TestingNode.start(directory, "-p", "-1", "-l", log.toString())) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-p", "-1", "-l", log.toString())) {
             node.ports();
             Files.move(log, directory.resolve("moved.log"));
 
@@ -172,7 +172,7 @@ class ProcessTest {
 
     @Test
     void endsAtOnceInLameDuckModeWithoutClients() throws Exception {
-        try (TestingNode node = TestingNode.start(directory, "-p", "-1")) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-p", "-1")) {
             node.ports();
 
             node.signal("USR2");
@@ -185,7 +185,7 @@ class ProcessTest {
     @Test
     void tellsClientsToGoElsewhereInLameDuckMode() throws Exception {
         Path file = file("port: -1\nlame_duck_duration: \"30s\"\nlame_duck_grace_period: \"1s\"\n");
-        try (TestingNode node = TestingNode.start(directory, "-c", file.toString());
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-c", file.toString());
                 Client client = node.connect("")) {
             client.ping();
 
@@ -203,15 +203,16 @@ class ProcessTest {
 
     @Test
     void sendsSignalsToAnotherServer() throws Exception {
-        try (TestingNode node = TestingNode.start(directory, "-p", "-1")) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(directory, "-p", "-1")) {
             node.ports();
 
-            assertThat(TestingNode.run(directory, "-sl", "quit=" + node.pid()).code())
+            assertThat(TestingNodeProcess.run(directory, "-sl", "quit=" + node.pid())
+                            .code())
                     .isZero();
 
             assertThat(node.awaitExit()).isZero();
         }
-        assertThat(TestingNode.run(directory, "--signal", "nonsense=1"))
+        assertThat(TestingNodeProcess.run(directory, "--signal", "nonsense=1"))
                 .isEqualTo(new Outcome(1, "", "nats-server: unknown signal \"nonsense\"\n"));
     }
 
@@ -219,23 +220,23 @@ class ProcessTest {
     void saysWhatIsWrongAndEndsWithACode() throws Exception {
         Path file = file("foo_bar: 1\n");
 
-        Outcome bad = TestingNode.run(directory, "-c", file.toString());
+        Outcome bad = TestingNodeProcess.run(directory, "-c", file.toString());
         assertThat(bad.code()).isEqualTo(1);
         assertThat(bad.errors()).isEqualTo("nats-server: " + file + ":1:0: unknown field \"foo_bar\"\n");
 
         Files.writeString(file, "port: -1\n");
-        Outcome good = TestingNode.run(directory, "-t", "-c", file.toString());
+        Outcome good = TestingNodeProcess.run(directory, "-t", "-c", file.toString());
         assertThat(good.code()).isZero();
         assertThat(good.errors()).startsWith("nats-server: configuration file " + file + " is valid (sha256:");
 
-        assertThat(TestingNode.run(directory, "-v")).isEqualTo(new Outcome(0, "nats-server: v2.15.3\n", ""));
-        assertThat(TestingNode.run(directory, "-nonsense").code()).isEqualTo(2);
+        assertThat(TestingNodeProcess.run(directory, "-v")).isEqualTo(new Outcome(0, "nats-server: v2.15.3\n", ""));
+        assertThat(TestingNodeProcess.run(directory, "-nonsense").code()).isEqualTo(2);
     }
 
     @Test
     void saysWhichPortIsTaken() throws Exception {
         try (ServerSocket taken = new ServerSocket(0)) {
-            Outcome outcome = TestingNode.run(directory, "-p", Integer.toString(taken.getLocalPort()));
+            Outcome outcome = TestingNodeProcess.run(directory, "-p", Integer.toString(taken.getLocalPort()));
 
             assertThat(outcome.code()).isEqualTo(1);
             assertThat(outcome.errors()).contains("[FTL] Error listening on port: 0.0.0.0:" + taken.getLocalPort());

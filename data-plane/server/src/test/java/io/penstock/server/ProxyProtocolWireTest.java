@@ -67,7 +67,7 @@ class ProxyProtocolWireTest {
         return "\r\n\r\n\0\r\nQUIT\n" + new String(HexFormat.of().parseHex(hex.replace(" ", "")), ISO_8859_1);
     }
 
-    private static Socket open(TestingNode node, String listener, String from, String bytes) throws IOException {
+    private static Socket open(TestingNodeProcess node, String listener, String from, String bytes) throws IOException {
         return open(node.port(listener), from, bytes);
     }
 
@@ -99,7 +99,7 @@ class ProxyProtocolWireTest {
     @ParameterizedTest
     @EnumSource
     void takesTheAddressFromAValidHeaderAndClosesOnAnyOther(TestingProgram program) throws Exception {
-        try (TestingNode node = program.start(directory, MONITOR + "proxy_protocol: true")) {
+        try (TestingNodeProcess node = program.start(directory, MONITOR + "proxy_protocol: true")) {
             for (Row row : ROWS) {
                 try (Socket socket = open(node, "nats", SOCKET, "")) {
                     assertThat(line(socket)).startsWith("INFO").doesNotContain("client_ip");
@@ -147,7 +147,7 @@ class ProxyProtocolWireTest {
                 """.formatted(tls, leafPort, tls);
         String login =
                 "CONNECT {\"verbose\":false,\"jwt\":\"%s\"}\r\n".formatted(identities.systemBearer("192.0.2.7/32"));
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration);
                 Socket events = secure(context, open(node, "nats", "127.0.0.2", V1), true)) {
             node.allowError("TLS handshake error: the first record is not TLS");
             send(events, login + "SUB $SYS.ACCOUNT.*.DISCONNECT 1\r\nPING\r\n");
@@ -181,7 +181,7 @@ class ProxyProtocolWireTest {
     @Test
     void refusesAHeaderThatStaysIncomplete() throws Exception {
         String configuration = "authorization { timeout: 10 }\nproxy_protocol { trusted: [\"127.0.0.2\"] }\n";
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration);
                 Socket unfinished = open(node, "nats", "127.0.0.2", "PROXY TCP4")) {
             assertThat(line(unfinished)).startsWith("INFO");
             node.awaitLog("it is incomplete");

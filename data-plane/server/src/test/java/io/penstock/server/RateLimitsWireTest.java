@@ -27,15 +27,15 @@ class RateLimitsWireTest {
                 """.formatted(ofAccount, ofUser);
     }
 
-    private static TestingNode.Client connect(TestingNode node, String user) throws Exception {
+    private static TestingNodeProcess.Client connect(TestingNodeProcess node, String user) throws Exception {
         return node.connect(",\"user\":\"" + user + "\",\"pass\":\"p\"");
     }
 
     @Test
     void showsAWaitAndEndsItAtAReload() throws Exception {
-        try (TestingNode node = TestingProgram.OURS.start(directory, configuration("messages: 5K", "bytes: 1"));
-                TestingNode.Client subscriber = connect(node, "sub");
-                TestingNode.Client publisher = connect(node, "pub")) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration("messages: 5K", "bytes: 1"));
+                TestingNodeProcess.Client subscriber = connect(node, "sub");
+                TestingNodeProcess.Client publisher = connect(node, "pub")) {
             subscriber.send("SUB > 1\r\n");
             subscriber.ping();
             publisher.send(LARGE);
@@ -64,8 +64,9 @@ class RateLimitsWireTest {
     @Test
     void aWaitingPublisherIsNotTakenForStale() throws Exception {
         String pings = "ping_interval: \"100ms\"\nping_max: 5\n";
-        try (TestingNode node = TestingProgram.OURS.start(directory, pings + configuration("messages: 100", ""));
-                TestingNode.Client publisher = connect(node, "pub")) {
+        try (TestingNodeProcess node =
+                        TestingProgram.OURS.start(directory, pings + configuration("messages: 100", ""));
+                TestingNodeProcess.Client publisher = connect(node, "pub")) {
             // Two seconds of backlog, during which its answers could not be read.
             publisher.send("PUB data 0\r\n\r\n".repeat(300) + "PING\r\n");
 

@@ -37,7 +37,7 @@ class RegionsWireTest {
     /** The gateway ports of the east's nodes and of the west, then the east's route ports and the west's leaf port. */
     private final List<Integer> ports = FreePorts.take(2 * EAST_NODES + 2);
 
-    private final List<TestingNode> easts = new ArrayList<>();
+    private final List<TestingNodeProcess> easts = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -45,7 +45,7 @@ class RegionsWireTest {
     private TestingIdentities identities;
     private String accountJwt;
     private TestingSites sites;
-    private TestingNode west;
+    private TestingNodeProcess west;
     private TestingClient inEast;
     private TestingClient inWest;
 
@@ -88,7 +88,7 @@ class RegionsWireTest {
                 configuration("west", "w", ports.get(EAST_NODES))
                         + "leafnodes { listen: \"127.0.0.1:%d\", authorization { timeout: 5 } }\n"
                                 .formatted(ports.getLast()));
-        easts.forEach(TestingNode::awaitReady);
+        easts.forEach(TestingNodeProcess::awaitReady);
         west.awaitReady();
         inEast = connect(easts.getFirst(), "a");
         inWest = connect(west, "a");
@@ -112,7 +112,7 @@ class RegionsWireTest {
         return ports.stream().map(port -> "\"nats://127.0.0.1:" + port + "\"").collect(Collectors.joining(", "));
     }
 
-    private TestingClient connect(TestingNode node, String user) throws IOException, InterruptedException {
+    private TestingClient connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         return new TestingClient(sites.connect(
                 node,
                 Options.builder()
@@ -123,7 +123,7 @@ class RegionsWireTest {
 
     private void awaitRegions() throws Exception {
         // Each node dials for itself, and the west knows a stream's subjects only once its leader has connected.
-        for (TestingNode node : easts) {
+        for (TestingNodeProcess node : easts) {
             try (TestingClient client = connect(node, "a")) {
                 TestingSites.settle(inWest.nats(), client.nats());
             }
@@ -137,9 +137,10 @@ class RegionsWireTest {
     }
 
     /** What the CLI prints, if it ends as expected. */
-    private String cli(boolean succeeds, TestingNode node, String line) throws IOException, InterruptedException {
+    private String cli(boolean succeeds, TestingNodeProcess node, String line)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
+                TestingProcessCluster.cli().toString(),
                 "--no-context",
                 "--timeout=30s",
                 "--server=nats://127.0.0.1:" + node.port("nats"),
@@ -205,7 +206,7 @@ class RegionsWireTest {
     }
 
     private void anEdgeOfOneRegionExchangesMessagesWithTheOther() throws Exception {
-        TestingNode edge = sites.start(
+        TestingNodeProcess edge = sites.start(
                 TestingProgram.REFERENCE, "edge", """
                 jetstream { store_dir: "@STORE@", domain: edge }
                 leafnodes { remotes: [{ url: "nats-leaf://127.0.0.1:%d", credentials: "%s" }] }

@@ -58,7 +58,7 @@ class ReleasedStoresWireTest {
     @ParameterizedTest
     @FieldSource("RELEASES")
     void opensTheStoreOfOneNode(String release) throws Exception {
-        try (TestingNode node = startOn(release + "/store-single", "");
+        try (TestingNodeProcess node = startOn(release + "/store-single", "");
                 Connection client = connect(node)) {
             assertRecordedAnswers(client, release + "/store-single", "");
             assertSealedSegments(client);
@@ -70,7 +70,7 @@ class ReleasedStoresWireTest {
     @ParameterizedTest
     @FieldSource("RELEASES")
     void opensAnEncryptedStore(String release) throws Exception {
-        try (TestingNode node = startOn(release + "/store-encrypted", "key: \"test-key-not-a-secret\"");
+        try (TestingNodeProcess node = startOn(release + "/store-encrypted", "key: \"test-key-not-a-secret\"");
                 Connection client = connect(node)) {
             assertRecordedAnswers(client, release + "/store-encrypted", "");
             assertFeaturesGoOn(node, client, release);
@@ -82,7 +82,7 @@ class ReleasedStoresWireTest {
     @FieldSource("RELEASES")
     void opensTheStoresOfACluster(String release) throws Exception {
         unpack(release + "/store-cluster", directory);
-        try (TestingNodes nodes = new TestingNodes(directory, 3, null, null)) {
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null)) {
             nodes.configure(MQTT);
             nodes.jetStream("archive { dir: '%s' }".formatted(directory.resolve("archive")));
             nodes.startAll();
@@ -100,7 +100,7 @@ class ReleasedStoresWireTest {
     void opensTheStoresOfTwoRegions(String release) throws Exception {
         unpack(release + "/store-regions", directory);
         List<Integer> ports = FreePorts.take(2);
-        try (TestingNode east = start("n0", "", GATEWAY.formatted("east", ports.get(0), "west", ports.get(1)));
+        try (TestingNodeProcess east = start("n0", "", GATEWAY.formatted("east", ports.get(0), "west", ports.get(1)));
                 Connection client = connect(east)) {
             east.allowError("Error connecting to gateway \"west\"");
             // The west is still away, so these names come from the east's store.
@@ -109,7 +109,8 @@ class ReleasedStoresWireTest {
                     "$JS.API.STREAM.NAMES",
                     "",
                     answer -> assertThat(answer.path("streams").toString()).contains("MIRROR", "SOURCED"));
-            try (TestingNode _ = start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)))) {
+            try (TestingNodeProcess _ =
+                    start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)))) {
                 // The gateway connects in the background.
                 for (String copy : List.of("MIRROR", "SOURCED")) {
                     awaitMessage(client, copy, 3, "event 3");
@@ -137,7 +138,7 @@ class ReleasedStoresWireTest {
     void promotesAStoredFailoverMirrorWithoutItsOrigin(String release) throws Exception {
         unpack(release + "/store-regions", directory);
         List<Integer> ports = FreePorts.take(2);
-        try (TestingNode west = start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)));
+        try (TestingNodeProcess west = start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)));
                 Connection client = connect(west)) {
             west.allowError("Error connecting to gateway \"east\"");
 
@@ -154,7 +155,7 @@ class ReleasedStoresWireTest {
     @ParameterizedTest
     @FieldSource("RELEASES")
     void restoresABackup(String release) throws Exception {
-        try (TestingNodes nodes = restore(release + "/backup");
+        try (TestingProcessCluster nodes = restore(release + "/backup");
                 Connection client = connect(nodes.node(0))) {
             assertRecordedAnswers(client, release + "/store-single", ".ORDERS", "created");
             assertWorkGoesOn(client);
@@ -164,20 +165,21 @@ class ReleasedStoresWireTest {
     @ParameterizedTest
     @FieldSource("WITH_ARCHIVE")
     void restoresTheBackupOfAnArchivedStreamWithItsSchema(String release) throws Exception {
-        try (TestingNodes nodes = restore(release + "/backup-archived");
+        try (TestingProcessCluster nodes = restore(release + "/backup-archived");
                 Connection client = connect(nodes.node(0))) {
             assertRecordedAnswers(client, release + "/store-single", ".GET.ARCHIVED");
             assertSchemaHolds(client, "ARCHIVED", 15);
         }
     }
 
-    private TestingNodes restore(String name) throws IOException, InterruptedException {
+    private TestingProcessCluster restore(String name) throws IOException, InterruptedException {
         Path backup = unpack(name, directory.resolve("backup"));
-        TestingNodes nodes = new TestingNodes(directory, 1, null, null);
+        TestingProcessCluster nodes = new TestingProcessCluster(directory, 1, null, null);
         try {
             nodes.start(0, false);
             nodes.awaitReady();
-            TestingNodes.Output restored = nodes.user(0, "stream", "restore", backup.toString(), "--no-progress");
+            TestingProcessCluster.Output restored =
+                    nodes.user(0, "stream", "restore", backup.toString(), "--no-progress");
             assertThat(restored.code()).as(restored.text()).isZero();
             return nodes;
         } catch (RuntimeException | AssertionError e) {
@@ -244,7 +246,7 @@ class ReleasedStoresWireTest {
     }
 
     /** Copies, counters and dead letters continue where they were. The first release has none. */
-    private static void assertFeaturesGoOn(TestingNode node, Connection client, String release)
+    private static void assertFeaturesGoOn(TestingNodeProcess node, Connection client, String release)
             throws IOException, InterruptedException {
         if (release.equals(FIRST_RELEASE)) {
             return;
@@ -267,7 +269,8 @@ class ReleasedStoresWireTest {
     }
 
     /** At the kill, message 1 was held and 2 was released. The ack wait is a century, so only a release redelivers. */
-    private static void assertHoldsGoOn(TestingNode node, Connection client) throws IOException, InterruptedException {
+    private static void assertHoldsGoOn(TestingNodeProcess node, Connection client)
+            throws IOException, InterruptedException {
         for (int delivery = 2; delivery <= 3; delivery++) {
             try (Connection worker = connect(node)) {
                 Message job = next(worker, "HELD.holder");
@@ -410,7 +413,7 @@ class ReleasedStoresWireTest {
     private static void awaitAnswer(Connection client, String subject, String body, Consumer<JsonNode> check) {
         Awaitility.await(subject)
                 .pollDelay(Duration.ZERO)
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .untilAsserted(() -> check.accept(ask(client, subject, body)));
     }
 
@@ -428,12 +431,12 @@ class ReleasedStoresWireTest {
         }
     }
 
-    private TestingNode startOn(String store, String key) throws IOException, InterruptedException {
+    private TestingNodeProcess startOn(String store, String key) throws IOException, InterruptedException {
         unpack(store, directory);
         return start("n0", key, MQTT);
     }
 
-    private TestingNode start(String name, String key, String more) throws IOException {
+    private TestingNodeProcess start(String name, String key, String more) throws IOException {
         Path home = directory.resolve(name);
         Path file = home.resolve("node.conf");
         Files.writeString(file, """
@@ -446,12 +449,12 @@ class ReleasedStoresWireTest {
                 accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
                 %s
                 """.formatted(name, home.resolve("store"), key, more));
-        TestingNode node = TestingNode.start(home, "-c", file.toString());
+        TestingNodeProcess node = TestingNodeProcess.start(home, "-c", file.toString());
         node.awaitReady();
         return node;
     }
 
-    private static Connection connect(TestingNode node) throws IOException, InterruptedException {
+    private static Connection connect(TestingNodeProcess node) throws IOException, InterruptedException {
         return Nats.connect(Options.builder()
                 .server("nats://a:a@127.0.0.1:" + node.port("nats"))
                 .connectionTimeout(Duration.ofMinutes(1))

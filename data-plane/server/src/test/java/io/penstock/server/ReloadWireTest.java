@@ -39,9 +39,9 @@ class ReloadWireTest {
         return "jetstream { store_dir: \"" + directory.resolve("store") + "\", " + settings + " }\n";
     }
 
-    private static String request(TestingNode node, String credentials, String subject, String body)
+    private static String request(TestingNodeProcess node, String credentials, String subject, String body)
             throws IOException {
-        try (TestingNode.Client client = node.connect(credentials)) {
+        try (TestingNodeProcess.Client client = node.connect(credentials)) {
             return client.request(subject, body);
         }
     }
@@ -56,7 +56,7 @@ class ReloadWireTest {
         String login = ",\"user\":\"u\",\"pass\":\"p\"";
         String raised = jetStream("max_mem: 100MB, max_file: 100MB, limits { max_ack_pending: 10 }")
                 + "authorization { user: u, password: p, timeout: 10 }\n";
-        try (TestingNode node = program.start(directory, jetStream("max_mem: 10MB, max_file: 10MB") + system)) {
+        try (TestingNodeProcess node = program.start(directory, jetStream("max_mem: 10MB, max_file: 10MB") + system)) {
             node.allowError("config reload not supported for decreasing jetstream");
             assertThat(request(node, "", CREATE + "F", file)).contains("10047");
             assertThat(request(node, "", CREATE + "M", memory)).contains("10028");
@@ -72,7 +72,7 @@ class ReloadWireTest {
                                     "$JS.API.CONSUMER.CREATE.F.c",
                                     "{\"stream_name\":\"F\",\"config\":{\"name\":\"c\",\"ack_policy\":\"explicit\",\"max_ack_pending\":11}}"))
                     .contains("10121");
-            try (TestingNode.Client anonymous = node.connect("")) {
+            try (TestingNodeProcess.Client anonymous = node.connect("")) {
                 assertThat(anonymous.await("-ERR")).isEqualTo("-ERR 'Authorization Violation'");
             }
             assertThat(TestingProgram.reload(node, directory, raised.replace("max_file: 100MB", "max_file: 50MB")))
@@ -83,7 +83,7 @@ class ReloadWireTest {
     @Test
     void turnsJetStreamOnAndOffAndKeepsItsStreams() throws Exception {
         String on = jetStream("max_file: 10MB");
-        try (TestingNode node = TestingProgram.OURS.start(directory, "")) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, "")) {
             node.allowError("storage directory is not a directory");
             Path notAFolder = Files.writeString(directory.resolve("file"), "");
             assertThat(TestingProgram.reload(node, directory, "jetstream { store_dir: \"" + notAFolder + "\" }"))
@@ -111,9 +111,9 @@ class ReloadWireTest {
         Path first = directory.resolve("one");
         Path second = directory.resolve("two");
         String store = "jetstream { store_dir: \"%s\" }";
-        try (TestingNode one = TestingProgram.OURS.start(first, member.formatted("one", ""))) {
+        try (TestingNodeProcess one = TestingProgram.OURS.start(first, member.formatted("one", ""))) {
             String route = "\"nats://127.0.0.1:" + one.port("cluster") + "\"";
-            try (TestingNode two = TestingProgram.OURS.start(second, member.formatted("two", route))) {
+            try (TestingNodeProcess two = TestingProgram.OURS.start(second, member.formatted("two", route))) {
                 two.awaitLog("Node one is connected");
                 String back = "\"nats://127.0.0.1:" + two.port("cluster") + "\"";
 
@@ -142,7 +142,7 @@ class ReloadWireTest {
 
     @Test
     void turnsJetStreamOffOnMembersAndLosesNoMessage() throws Exception {
-        List<TestingNode> nodes = new ArrayList<>();
+        List<TestingNodeProcess> nodes = new ArrayList<>();
         try {
             for (int i = 0; i < 3; i++) {
                 nodes.add(TestingProgram.OURS.start(directory.resolve("n" + i), member(i, nodes, false)));
@@ -150,8 +150,8 @@ class ReloadWireTest {
             for (int i = 0; i < 3; i++) {
                 turn(nodes, i, true);
             }
-            TestingNode last = nodes.getLast();
-            nodes.forEach(TestingNode::awaitReady);
+            TestingNodeProcess last = nodes.getLast();
+            nodes.forEach(TestingNodeProcess::awaitReady);
             assertThat(request(last, "", CREATE + "S", "{\"name\":\"S\",\"num_replicas\":3,\"allow_direct\":true}"))
                     .contains("\"created\"");
             assertThat(request(last, "", "S", "")).contains("\"seq\":1");
@@ -171,17 +171,17 @@ class ReloadWireTest {
             for (int i = 0; i < 3; i++) {
                 turn(nodes, i, true);
             }
-            nodes.forEach(TestingNode::awaitReady);
+            nodes.forEach(TestingNodeProcess::awaitReady);
             assertThat(request(last, "", "S", "")).contains("\"seq\":4");
             assertThat(request(last, "", "$JS.API.STREAM.INFO.S", "")).contains("\"messages\":4");
         } finally {
-            TestingNode.closeAll(nodes);
+            TestingNodeProcess.closeAll(nodes);
         }
     }
 
-    private String member(int index, List<TestingNode> nodes, boolean jetStream) throws IOException {
+    private String member(int index, List<TestingNodeProcess> nodes, boolean jetStream) throws IOException {
         List<String> routes = new ArrayList<>();
-        for (TestingNode node : nodes) {
+        for (TestingNodeProcess node : nodes) {
             routes.add("\"nats://127.0.0.1:" + node.port("cluster") + "\"");
         }
         return "server_name: n%d\nhttp: \"127.0.0.1:-1\"\ncluster { name: c, listen: \"127.0.0.1:-1\", routes: %s }\n"
@@ -189,13 +189,13 @@ class ReloadWireTest {
                 + (jetStream ? "jetstream { store_dir: \"" + directory.resolve("n" + index) + "\" }" : "");
     }
 
-    private void turn(List<TestingNode> nodes, int index, boolean on) throws Exception {
+    private void turn(List<TestingNodeProcess> nodes, int index, boolean on) throws Exception {
         assertThat(TestingProgram.reload(nodes.get(index), directory.resolve("n" + index), member(index, nodes, on)))
                 .contains(RELOADED);
     }
 
     /** Repeats a publish until the remaining members have a leader. The id keeps it from being stored twice. */
-    private static void publishDuringFault(TestingNode node, int sequence) throws Exception {
+    private static void publishDuringFault(TestingNodeProcess node, int sequence) throws Exception {
         Headers id = new Headers().put("Nats-Msg-Id", "m" + sequence);
         Connection client = Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
@@ -216,7 +216,7 @@ class ReloadWireTest {
     @EnumSource
     void renamesTheCluster(TestingProgram program) throws Exception {
         String cluster = "cluster { name: %s, listen: \"127.0.0.1:-1\" }";
-        try (TestingNode node = program.start(directory, cluster.formatted("old"))) {
+        try (TestingNodeProcess node = program.start(directory, cluster.formatted("old"))) {
             assertThat(TestingProgram.reload(node, directory, cluster.formatted("new")))
                     .contains(RELOADED);
 
@@ -244,12 +244,12 @@ class ReloadWireTest {
                 }
                 server_name: one
                 """;
-        try (TestingNode node = program.start(directory, sharing.formatted("old"))) {
+        try (TestingNodeProcess node = program.start(directory, sharing.formatted("old"))) {
             assertThat(TestingProgram.reload(node, directory, sharing.formatted("new")))
                     .contains(RELOADED);
 
-            try (TestingNode.Client service = node.connect(",\"user\":\"a\",\"pass\":\"p\"");
-                    TestingNode.Client asker = node.connect(",\"user\":\"b\",\"pass\":\"p\"")) {
+            try (TestingNodeProcess.Client service = node.connect(",\"user\":\"a\",\"pass\":\"p\"");
+                    TestingNodeProcess.Client asker = node.connect(",\"user\":\"b\",\"pass\":\"p\"")) {
                 service.send("SUB s 1\r\n");
                 service.ping();
                 asker.send("PUB s reply 0\r\n\r\n");
@@ -261,14 +261,14 @@ class ReloadWireTest {
     @ParameterizedTest
     @EnumSource
     void refusesToTurnJetStreamOnWithADomain(TestingProgram program) throws Exception {
-        try (TestingNode node = program.start(directory, "")) {
+        try (TestingNodeProcess node = program.start(directory, "")) {
             node.allowError("config reload not supported for JetStreamDomain");
             assertThat(TestingProgram.reload(node, directory, jetStream("domain: hub")))
                     .contains("config reload not supported for JetStreamDomain: old=, new=hub");
         }
     }
 
-    private static void awaitAnswer(TestingNode node, String subject, String body, String part) {
+    private static void awaitAnswer(TestingNodeProcess node, String subject, String body, String part) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
                 .untilAsserted(

@@ -26,9 +26,9 @@ class RemotePublishersWireTest {
         List<Integer> ports = FreePorts.take(5);
         String gateway =
                 "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [{name: %s, url: 'nats://127.0.0.1:%d'}] }\n";
-        try (TestingNodes nodes = new TestingNodes(directory, 3, null, null);
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null);
                 TestingSites sites = new TestingSites(directory)) {
-            TestingNode region = sites.start(
+            TestingNodeProcess region = sites.start(
                     TestingProgram.OURS,
                     "far",
                     "accounts { A { users: [{user: a, password: p}] } }\n"
@@ -48,7 +48,7 @@ class RemotePublishersWireTest {
             }
             nodes.awaitReady();
             nodes.allowError("Error connecting to gateway");
-            TestingNode edge = sites.start(
+            TestingNodeProcess edge = sites.start(
                     TestingProgram.REFERENCE,
                     "edge",
                     "leafnodes { remotes: [{url: 'nats://a:a@127.0.0.1:%d'}] }".formatted(ports.get(4)));
@@ -65,7 +65,7 @@ class RemotePublishersWireTest {
             for (Connection publisher : publishers) {
                 TestingSites.settle(publisher, home.nats());
             }
-            TestingNode leader =
+            TestingNodeProcess leader =
                     nodes.node(Integer.parseInt(nodes.awaitLeader(0, "S").substring(1)));
 
             leader.signal("STOP");

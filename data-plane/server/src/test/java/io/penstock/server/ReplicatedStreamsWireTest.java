@@ -59,12 +59,14 @@ class ReplicatedStreamsWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void form() throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(directory, 3, null, null);
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.startAll();
     }
 
@@ -91,17 +93,17 @@ class ReplicatedStreamsWireTest {
         nodes.awaitShown(0, List.of("\"name\": \"C1\"", "\"raft_group\": \"S-R3F-"), "stream", "info", "L", "--json");
         nodes.assertAcknowledged("three take it", 0, "L.1", "one");
         Awaitility.await("the last replica has it")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(2).get("healthz?account=A&stream=L").statusCode() == 200
                         && directGet(2, "L", "").equals("one"));
         awaitJoined(2);
         nodes.kill(0);
         nodes.kill(1);
         Awaitility.await("no leader")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.info(2, "L").path("cluster"), left -> left.has("raft_group") && !left.has("leader"));
         nodes.awaitShown(2, List.of("n0, outdated, OFFLINE", "n1, outdated, OFFLINE"), "stream", "info", "L");
-        try (TestingNode.Client stranger = nodes.node(2).connect(",\"user\":\"b\",\"pass\":\"b\"")) {
+        try (TestingNodeProcess.Client stranger = nodes.node(2).connect(",\"user\":\"b\",\"pass\":\"b\"")) {
             assertThat(stranger.request("$JS.API.STREAM.INFO.L", ""))
                     .contains("10008")
                     .doesNotContain("raft_group");
@@ -131,7 +133,7 @@ class ReplicatedStreamsWireTest {
 
     private static void awaitJoined(int node) {
         Awaitility.await("n" + node + " has joined")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(node).get("healthz?joined=1").statusCode() == 200);
     }
 
@@ -148,7 +150,7 @@ class ReplicatedStreamsWireTest {
     void theUserForClientsWithoutANameOpensNothingOnTheClusterPort(String first) throws IOException {
         nodes.node(0).allowError("authentication error");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), nodes.routePort(0))) {
-            socket.setSoTimeout((int) TestingNodes.PATIENCE.toMillis());
+            socket.setSoTimeout((int) TestingProcessCluster.PATIENCE.toMillis());
             socket.getOutputStream().write((first + "PING\r\n").getBytes(StandardCharsets.US_ASCII));
             String heard = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             assertThat(heard.lines().filter(line -> !line.startsWith("INFO ")))
@@ -161,21 +163,26 @@ class ReplicatedStreamsWireTest {
     @Test
     void raftzOfALeaderShowsItsGroupItsVoteAndItsPeers() {
         create("RAFTZ");
-        Awaitility.await("the leader's page").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
-            String name =
-                    nodes.info(0, "RAFTZ").path("cluster").path("raft_group").asText();
-            int leader = Integer.parseInt(nodes.awaitLeader(0, "RAFTZ").substring(1));
-            JsonNode group = JSON.readTree(
-                            nodes.node(leader).get("raftz?group=" + name).body())
-                    .findPath(name);
+        Awaitility.await("the leader's page")
+                .atMost(TestingProcessCluster.PATIENCE)
+                .untilAsserted(() -> {
+                    String name = nodes.info(0, "RAFTZ")
+                            .path("cluster")
+                            .path("raft_group")
+                            .asText();
+                    int leader = Integer.parseInt(nodes.awaitLeader(0, "RAFTZ").substring(1));
+                    JsonNode group = JSON.readTree(nodes.node(leader)
+                                    .get("raftz?group=" + name)
+                                    .body())
+                            .findPath(name);
 
-            assertThat(group.path("state").asText()).isEqualTo("LEADER");
-            assertThat(group.path("voted_for").asText())
-                    .isNotEmpty()
-                    .isEqualTo(group.path("id").asText());
-            assertThat(group.path("quorum_needed").asInt()).isEqualTo(2);
-            assertThat(group.path("peers").size()).isEqualTo(2);
-        });
+                    assertThat(group.path("state").asText()).isEqualTo("LEADER");
+                    assertThat(group.path("voted_for").asText())
+                            .isNotEmpty()
+                            .isEqualTo(group.path("id").asText());
+                    assertThat(group.path("quorum_needed").asInt()).isEqualTo(2);
+                    assertThat(group.path("peers").size()).isEqualTo(2);
+                });
     }
 
     @Test
@@ -187,11 +194,11 @@ class ReplicatedStreamsWireTest {
         nodes.awaitMessages(0, "USEDM", 1);
 
         Awaitility.await("the pages")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     JsonNode info;
-                    try (TestingNode.Client client = nodes.node(0).connect(USER)) {
+                    try (TestingNodeProcess.Client client = nodes.node(0).connect(USER)) {
                         info = JSON.readTree(client.request("$JS.API.INFO", ""));
                     }
                     String group =
@@ -226,18 +233,20 @@ class ReplicatedStreamsWireTest {
 
     @Test
     void countsAnAccountsTrafficOverRoutes() throws IOException {
-        try (TestingNode.Client subscriber = nodes.node(0).connect(USER);
-                TestingNode.Client publisher = nodes.node(1).connect(USER)) {
+        try (TestingNodeProcess.Client subscriber = nodes.node(0).connect(USER);
+                TestingNodeProcess.Client publisher = nodes.node(1).connect(USER)) {
             subscriber.send("SUB routed 77\r\n");
-            Awaitility.await("the counts").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
-                publisher.send("PUB routed 5\r\nhello\r\n");
-                for (JsonNode counted :
-                        List.of(trafficOfA(0).path("received"), trafficOfA(1).path("sent"))) {
-                    assertThat(counted.at("/routes/bytes").asLong())
-                            .isPositive()
-                            .isLessThanOrEqualTo(counted.path("bytes").asLong());
-                }
-            });
+            Awaitility.await("the counts")
+                    .atMost(TestingProcessCluster.PATIENCE)
+                    .untilAsserted(() -> {
+                        publisher.send("PUB routed 5\r\nhello\r\n");
+                        for (JsonNode counted : List.of(
+                                trafficOfA(0).path("received"), trafficOfA(1).path("sent"))) {
+                            assertThat(counted.at("/routes/bytes").asLong())
+                                    .isPositive()
+                                    .isLessThanOrEqualTo(counted.path("bytes").asLong());
+                        }
+                    });
         }
     }
 
@@ -254,16 +263,20 @@ class ReplicatedStreamsWireTest {
     @Test
     void healthzFindsAStreamOnItsLeaderAndItsFollowers() {
         create("HEALTH");
-        Awaitility.await("all three have it").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
-            for (int i = 0; i < 3; i++) {
-                assertThat(nodes.node(i).get("healthz?account=A&stream=HEALTH").statusCode())
-                        .isEqualTo(200);
-                assertThat(nodes.node(i)
-                                .get("healthz?account=A&stream=HEALTH&consumer=none")
-                                .statusCode())
-                        .isEqualTo(404);
-            }
-        });
+        Awaitility.await("all three have it")
+                .atMost(TestingProcessCluster.PATIENCE)
+                .untilAsserted(() -> {
+                    for (int i = 0; i < 3; i++) {
+                        assertThat(nodes.node(i)
+                                        .get("healthz?account=A&stream=HEALTH")
+                                        .statusCode())
+                                .isEqualTo(200);
+                        assertThat(nodes.node(i)
+                                        .get("healthz?account=A&stream=HEALTH&consumer=none")
+                                        .statusCode())
+                                .isEqualTo(404);
+                    }
+                });
     }
 
     @Test
@@ -278,11 +291,11 @@ class ReplicatedStreamsWireTest {
         nodes.node(leader).allowError(store.toString()).allowError("Fail to save snapshot");
         Files.move(store, away);
         Awaitility.await("it says so")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(leader).get("healthz").statusCode() == 503);
         assertThat(nodes.node(leader).get("healthz").body())
                 .contains(store.resolve("jetstream").toString());
-        Awaitility.await("another leads").atMost(TestingNodes.PATIENCE).until(() -> {
+        Awaitility.await("another leads").atMost(TestingProcessCluster.PATIENCE).until(() -> {
             String now = nodes.leader(other, "R");
             return !now.isEmpty() && !now.equals("n" + leader);
         });
@@ -295,7 +308,7 @@ class ReplicatedStreamsWireTest {
         nodes.start(leader);
         nodes.awaitWhole(other, "R", 3);
         Awaitility.await("it is well again")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(leader).get("healthz").statusCode() == 200);
         assertThat(nodes.user(leader, "stream", "get", "R", "1").text()).contains("one");
         assertThat(nodes.user(leader, "stream", "get", "R", "2").text()).contains("two");
@@ -312,20 +325,22 @@ class ReplicatedStreamsWireTest {
         int leader = Integer.parseInt(nodes.awaitLeader(0, "P").substring(1));
         int other = (leader + 1) % 3;
         List<String> lines = new ArrayList<>();
-        try (TestingNode.Client client = nodes.node(leader).connect(USER)) {
+        try (TestingNodeProcess.Client client = nodes.node(leader).connect(USER)) {
             client.send("SUB values 1\r\nSUB acks 2\r\n");
             client.ping();
             int before = linksLost(other, leader);
             nodes.node(leader).signal("STOP");
             try {
-                Awaitility.await("another leads").atMost(TestingNodes.PATIENCE).until(() -> {
-                    String now = nodes.leader(other, "P");
-                    return !now.isEmpty() && !now.equals("n" + leader);
-                });
+                Awaitility.await("another leads")
+                        .atMost(TestingProcessCluster.PATIENCE)
+                        .until(() -> {
+                            String now = nodes.leader(other, "P");
+                            return !now.isEmpty() && !now.equals("n" + leader);
+                        });
                 nodes.duringFault(() -> nodes.assertAcknowledged("two go on", other, "P.1", "new"));
                 // Then it hears of the other only when there is a link again.
                 Awaitility.await("its links are lost")
-                        .atMost(TestingNodes.PATIENCE)
+                        .atMost(TestingProcessCluster.PATIENCE)
                         .until(() -> linksLost(other, leader) > before);
                 String last = "{\"last_by_subj\":\"P.1\"}";
                 String get = "PUB $JS.API.STREAM.MSG.GET.P values " + last.length() + "\r\n" + last + "\r\n";
@@ -410,7 +425,7 @@ class ReplicatedStreamsWireTest {
         int leader = Integer.parseInt(nodes.awaitLeader(0, "T").substring(1));
         int other = (leader + 1) % 3;
         String group = nodes.info(other, "T").at("/cluster/raft_group").asText("none");
-        try (TestingNode.Client client = nodes.node(leader).connect(USER)) {
+        try (TestingNodeProcess.Client client = nodes.node(leader).connect(USER)) {
             client.send("SUB four 1\r\nPUB $JS.API.CONSUMER.MSG.NEXT.T.c four 1\r\n4\r\n");
             StringBuilder acks = new StringBuilder();
             for (int i = 1; i <= 4; i++) {
@@ -428,7 +443,7 @@ class ReplicatedStreamsWireTest {
                 .as("inconclusive: another leader was wanted before the signal")
                 .contains(group + ": this node leads no more");
         JsonNode[] info = new JsonNode[1];
-        Awaitility.await("the consumer").atMost(TestingNodes.PATIENCE).until(() -> {
+        Awaitility.await("the consumer").atMost(TestingProcessCluster.PATIENCE).until(() -> {
             info[0] = nodes.read(other, "CONSUMER.INFO.T.c");
             return info[0].has("num_pending");
         });
@@ -446,7 +461,7 @@ class ReplicatedStreamsWireTest {
         String version = "\"cluster_version\":" + VersionRange.SUPPORTED.highest();
         awaitSystem(List.of(version), "request", "$SYS.REQ.SERVER.PING.IDZ", "{}", "--raw");
         awaitSystem(List.of("n0", "n1", "n2", "RAFT Meta Group Information", "C1"), "server", "report", "jetstream");
-        TestingNodes.Output stepDown = nodes.system(1, "server", "cluster", "step-down", "--force");
+        TestingProcessCluster.Output stepDown = nodes.system(1, "server", "cluster", "step-down", "--force");
         assertThat(stepDown.code()).as(stepDown.text()).isZero();
         awaitSystem(List.of("meta_cluster"), "server", "request", "jetstream", "--all");
         awaitSystem(List.of("\"meta_cluster\"", "\"replicas\""), "server", "request", "jetstream", "--leader");
@@ -474,9 +489,9 @@ class ReplicatedStreamsWireTest {
     /** Polls an operator's report until it ends well and shows all of these. */
     private void awaitSystem(List<String> texts, String... arguments) {
         Awaitility.await(String.join(" ", arguments))
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .untilAsserted(() -> {
-                    TestingNodes.Output output = nodes.system(1, arguments);
+                    TestingProcessCluster.Output output = nodes.system(1, arguments);
                     assertThat(output.code()).as(output.text()).isZero();
                     for (String text : texts) {
                         assertThat(output.text()).contains(text);
@@ -508,7 +523,7 @@ class ReplicatedStreamsWireTest {
     /** The tools that compare replicas find three in step, of the stream and of its consumer. */
     private void everyReplicaIsShown(String stream, String consumer) {
         Awaitility.await("three replicas in step")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.system(1, "server", "stream-check", "--stream=" + stream)
                                 .text()
                                 .split("IN SYNC", -1)
@@ -516,14 +531,14 @@ class ReplicatedStreamsWireTest {
                         == 4);
         String group = "." + stream + "." + consumer + " ";
         Awaitility.await("its consumer on three nodes")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.system(1, "server", "consumer-check", "--stream=" + stream)
                                 .text()
                                 .split(Pattern.quote(group), -1)
                                 .length
                         == 4);
         Awaitility.await("its health on three nodes")
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.system(
                                         1,
                                         "server",
@@ -541,7 +556,7 @@ class ReplicatedStreamsWireTest {
     /** The last value of a stream's subject 1, or the status. */
     private static String directGet(int node, String stream, String consistency) throws IOException {
         String headers = "NATS/1.0\r\nPenstock-Consistency: " + consistency + "\r\n\r\n";
-        try (TestingNode.Client client = nodes.node(node).connect(USER)) {
+        try (TestingNodeProcess.Client client = nodes.node(node).connect(USER)) {
             client.send("SUB got 1\r\nHPUB $JS.API.DIRECT.GET.%s.%s.1 got %d %d\r\n%s\r\n"
                     .formatted(stream, stream, headers.length(), headers.length(), headers));
             String line = client.await("NATS/1.0");
@@ -557,7 +572,7 @@ class ReplicatedStreamsWireTest {
 
     private String staleList(int node, String user) throws IOException {
         String headers = "NATS/1.0\r\nPenstock-Consistency: stale\r\n\r\n";
-        try (TestingNode.Client client =
+        try (TestingNodeProcess.Client client =
                 nodes.node(node).connect(",\"user\":\"" + user + "\",\"pass\":\"" + user + "\"")) {
             client.send("SUB list 1\r\nHPUB $JS.API.STREAM.LIST list " + headers.length() + " " + headers.length()
                     + "\r\n" + headers + "\r\n");

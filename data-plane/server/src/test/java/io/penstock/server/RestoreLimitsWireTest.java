@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,25 +32,28 @@ class RestoreLimitsWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNode ours;
-    private static TestingNode theirs;
+    private static TestingNodeProcess ours;
+    private static TestingNodeProcess theirs;
     private static byte[] archive;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        Path reference = TestingNodes.cli().resolveSibling("nats-server");
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
+        Path reference = TestingProcessCluster.cli().resolveSibling("nats-server");
         assumeThat(reference).isExecutable();
         Path home = Files.createDirectories(directory.resolve("ours"));
-        ours = TestingNode.start(home, "-c", configuration(home).toString());
+        ours = TestingNodeProcess.start(home, "-c", configuration(home).toString());
         home = Files.createDirectories(directory.resolve("theirs"));
-        theirs = TestingNode.start(reference, home, "-c", configuration(home).toString());
+        theirs = TestingNodeProcess.start(
+                reference, home, "-c", configuration(home).toString());
         archive = archive();
     }
 
     @AfterEach
     void deleteStreams() throws IOException {
-        for (TestingNode node : List.of(ours, theirs)) {
+        for (TestingNodeProcess node : List.of(ours, theirs)) {
             for (String user : List.of("free", "small", "few", "said")) {
                 try (Client client = connect(node, user)) {
                     client.deleteStreams();
@@ -61,7 +64,7 @@ class RestoreLimitsWireTest {
 
     @AfterAll
     static void stop() {
-        TestingNode.closeAll(Arrays.asList(ours, theirs));
+        TestingNodeProcess.closeAll(Arrays.asList(ours, theirs));
     }
 
     private static Path configuration(Path home) throws IOException {
@@ -77,7 +80,7 @@ class RestoreLimitsWireTest {
                 """.formatted(home.resolve("store")));
     }
 
-    private static Client connect(TestingNode node, String user) throws IOException {
+    private static Client connect(TestingNodeProcess node, String user) throws IOException {
         return node.connect(",\"user\":\"" + user + "\",\"pass\":\"p\"");
     }
 
@@ -97,7 +100,7 @@ class RestoreLimitsWireTest {
     }
 
     /** Restores; the answer that ends it, without what differs from server to server. */
-    private JsonNode restore(TestingNode node, String user, String name, String more) throws IOException {
+    private JsonNode restore(TestingNodeProcess node, String user, String name, String more) throws IOException {
         try (Client client = connect(node, user)) {
             String config = "{\"config\":{\"name\":\"" + name + "\",\"subjects\":[\"" + name + ".>\"]"
                     + (more.isEmpty() ? "" : "," + more) + "},\"state\":{}}";
@@ -123,7 +126,7 @@ class RestoreLimitsWireTest {
         JsonNode answer = restore(ours, user, name, more);
         assertThat(answer).as(user + " " + more).isEqualTo(expected);
         assertThat(answer.at("/error/err_code").asInt()).isEqualTo(error);
-        for (TestingNode node : List.of(ours, theirs)) {
+        for (TestingNodeProcess node : List.of(ours, theirs)) {
             try (Client client = connect(node, user)) {
                 String there = client.request("$JS.API.STREAM.INFO." + name, "");
                 assertThat(there.contains("\"err_code\":10059")).as(there).isEqualTo(error != 0);
@@ -140,7 +143,7 @@ class RestoreLimitsWireTest {
         same("said", "S", "\"max_bytes\":500000", 0);
         same("free", "S", "\"max_bytes\":4000000", 10047);
         same("free", "S", "\"storage\":\"memory\",\"max_bytes\":2000000", 10028);
-        for (TestingNode node : List.of(ours, theirs)) {
+        for (TestingNodeProcess node : List.of(ours, theirs)) {
             try (Client client = connect(node, "few")) {
                 client.request("$JS.API.STREAM.CREATE.X", "{\"name\":\"X\",\"subjects\":[\"x\"]}");
             }
@@ -185,7 +188,7 @@ class RestoreLimitsWireTest {
 
     @Test
     void aNameThatIsTakenIsNotRestored() throws Exception {
-        for (TestingNode node : List.of(ours, theirs)) {
+        for (TestingNodeProcess node : List.of(ours, theirs)) {
             try (Client client = connect(node, "free")) {
                 client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"x\"]}");
             }

@@ -25,7 +25,7 @@ class RoutePermissionsWireTest {
     @TempDir
     private Path directory;
 
-    private TestingNode start(boolean reference, String name, String cluster) throws IOException {
+    private TestingNodeProcess start(boolean reference, String name, String cluster) throws IOException {
         Path home = Files.createDirectory(directory.resolve(name));
         String file = Files.writeString(home.resolve("node.conf"), """
                 server_name: %s
@@ -35,29 +35,29 @@ class RoutePermissionsWireTest {
                 """.formatted(name, cluster))
                 .toString();
         return reference
-                ? TestingNode.start(Programs.reference(), home, "-c", file)
-                : TestingNode.start(home, "-c", file);
+                ? TestingNodeProcess.start(Programs.reference(), home, "-c", file)
+                : TestingNodeProcess.start(home, "-c", file);
     }
 
     @ParameterizedTest(name = "nats-server: {0}")
     @ValueSource(booleans = {true, false})
     void onlyWhatIsExportedAndImportedCrosses(boolean reference) throws Exception {
         String address = "127.0.0.1:" + FreePorts.take(1).getFirst();
-        try (TestingNode from = start(
+        try (TestingNodeProcess from = start(
                         reference,
                         "from",
                         "listen: \"%s\", compression: s2_best, permissions { %s }".formatted(address, EXPORTS));
-                TestingNode to = start(
+                TestingNodeProcess to = start(
                         reference,
                         "to",
                         "listen: \"127.0.0.1:-1\", routes: [\"nats-route://%s\"], permissions { %s }"
                                 .formatted(address, IMPORTS));
-                TestingNode.Client sender = from.connect("");
-                TestingNode.Client listener = to.connect("")) {
+                TestingNodeProcess.Client sender = from.connect("");
+                TestingNodeProcess.Client listener = to.connect("")) {
             listener.send(
                     "SUB a.* 1\r\nSUB b.x 2\r\nSUB b.unwanted 3\r\nSUB b.y q 4\r\nSUB c 5\r\nSUB > 6\r\nSUB end 7\r\n");
             Awaitility.await("the interest")
-                    .atMost(TestingNodes.PATIENCE)
+                    .atMost(TestingProcessCluster.PATIENCE)
                     .until(() -> wanted(from).containsAll(List.of("a.*", "b.y", "end")));
 
             for (String subject : List.of("a.shown", "a.hidden", "b.x", "b.unwanted", "b.y", "c", "end")) {
@@ -78,7 +78,7 @@ class RoutePermissionsWireTest {
         }
     }
 
-    private static List<String> wanted(TestingNode node) throws IOException, InterruptedException {
+    private static List<String> wanted(TestingNodeProcess node) throws IOException, InterruptedException {
         List<String> patterns = new ArrayList<>();
         node.json("routez?subs=1")
                 .findValues("subscriptions_list")

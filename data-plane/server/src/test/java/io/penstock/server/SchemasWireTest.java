@@ -47,7 +47,7 @@ class SchemasWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static TestingClient a;
     private static TestingClient b;
 
@@ -156,7 +156,9 @@ class SchemasWireTest {
 
     @Test
     void aRestoredStreamEnforcesItsSchemas() throws Exception {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        assumeThat(TestingProcessCluster.cli())
+                .as("the nats command is installed")
+                .isNotNull();
         bind(a, "SAVED", SchemaType.JSON, INTEGERS);
         a.publish("SAVED", 1, 3);
         String schemas = a.require("STREAM.SCHEMAS.GET.SAVED", "").toString();

@@ -45,7 +45,7 @@ class SickNodeWireTest {
     private final List<Integer> debugPorts = FreePorts.take(3);
     private final List<CompletableFuture<String>> answers = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
-    private TestingNodes nodes;
+    private TestingProcessCluster nodes;
     private TestingClient client;
     private int sick;
     private int well;
@@ -53,7 +53,7 @@ class SickNodeWireTest {
     /** Starts a cluster in which one node leads the stream and the metadata, and publishes through another. */
     private void start(boolean debuggable) throws Exception {
         assumeThat(Programs.installed("cc")).as("a C compiler is installed").isPresent();
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.jetStream("loops: 1");
         for (int i = 0; i < 3; i++) {
             disks.add(new SlowDisk(directory.resolve("disk" + i), nodes.home(i)));
@@ -83,7 +83,7 @@ class SickNodeWireTest {
     void stop() {
         publisher.close();
         disks.forEach(SlowDisk::heal);
-        TestingNode.closeAll(Arrays.asList(client, nodes));
+        TestingNodeProcess.closeAll(Arrays.asList(client, nodes));
     }
 
     private String metadataLeader() throws Exception {
@@ -111,7 +111,7 @@ class SickNodeWireTest {
     }
 
     private void assertSick(int index, Ailment ailment) throws Exception {
-        TestingNode node = nodes.node(index);
+        TestingNodeProcess node = nodes.node(index);
         TestingClient.eventually()
                 .untilAsserted(() -> assertThat(node.get("healthz").body()).contains(ailment.cause()));
         assertThat(node.get("metrics").body())
@@ -139,7 +139,7 @@ class SickNodeWireTest {
 
     private void assertItsClientsAreServed() throws Exception {
         // An event loop logs a refused login.
-        try (TestingNode.Client refused = nodes.node(sick).connect(",\"user\":\"a\",\"pass\":\"wrong\"")) {
+        try (TestingNodeProcess.Client refused = nodes.node(sick).connect(",\"user\":\"a\",\"pass\":\"wrong\"")) {
             nodes.allowError("authentication error");
             assertThat(refused.await("-ERR")).contains("Authorization");
         }

@@ -38,7 +38,7 @@ class StandbyUpgradeWireTest {
     /** The client ports, then the gateway ports. */
     private final List<Integer> ports = FreePorts.take(4);
 
-    private final TestingNode[] nodes = new TestingNode[2];
+    private final TestingNodeProcess[] nodes = new TestingNodeProcess[2];
     private final List<Queue> queues = new ArrayList<>();
     private volatile boolean publishing = true;
 
@@ -84,7 +84,7 @@ class StandbyUpgradeWireTest {
     @AfterEach
     void stop() {
         queues.forEach(queue -> queue.thread.interrupt());
-        TestingNode.closeAll(Arrays.asList(nodes));
+        TestingNodeProcess.closeAll(Arrays.asList(nodes));
     }
 
     private void start(int region, Path program) throws IOException {
@@ -111,8 +111,8 @@ class StandbyUpgradeWireTest {
                         ports.get(2 + region),
                         ports.get(2),
                         ports.get(3)));
-        nodes[region] =
-                TestingNode.start(program, home, "-c", file.toString()).allowError("Error connecting to gateway");
+        nodes[region] = TestingNodeProcess.start(program, home, "-c", file.toString())
+                .allowError("Error connecting to gateway");
         nodes[region].awaitReady();
     }
 

@@ -33,11 +33,11 @@ class StoreMistakesWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void form() throws Exception {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.jetStream("loops: 1");
         nodes.startAll();
         nodes.allowError(REFUSED);
@@ -97,7 +97,7 @@ class StoreMistakesWireTest {
 
     private static JsonNode awaitItem(int node, String kind, String stream) throws Exception {
         TestingClient.eventually()
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> nodes.node(node).get("healthz").body().contains("penstock-admin store list"));
         return TestingClient.eventually()
                 .until(
@@ -210,7 +210,7 @@ class StoreMistakesWireTest {
         Path file = Files.writeString(home.resolve("node.conf"), configuration);
         nodes.allowError("duplicate name");
 
-        try (TestingNode twin = TestingNode.start(home, "-c", file.toString())) {
+        try (TestingNodeProcess twin = TestingNodeProcess.start(home, "-c", file.toString())) {
             twin.allowError(REFUSED).allowError("duplicate name");
             assertThat(twin.awaitExit()).isOne();
             stop(LAST);
@@ -258,7 +258,7 @@ class StoreMistakesWireTest {
         assertServed("ONE", 51);
         for (String stream : List.of("TWO", "THREE")) {
             TestingClient.eventually()
-                    .atMost(TestingNodes.PATIENCE)
+                    .atMost(TestingProcessCluster.PATIENCE)
                     .until(() -> nodes.replicas(0, stream), names -> names.contains("n2b") && !names.contains("n2"));
         }
         nodes.awaitWhole(0, "TWO", 2);

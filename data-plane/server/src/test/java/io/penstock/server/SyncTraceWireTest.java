@@ -20,7 +20,7 @@ class SyncTraceWireTest {
     @TempDir
     private Path directory;
 
-    private TestingNode node;
+    private TestingNodeProcess node;
     private TestingTrace trace;
 
     @AfterEach
@@ -101,8 +101,8 @@ class SyncTraceWireTest {
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s", %s }
                 """.formatted(directory.resolve("store"), more));
-        node = TestingNode.start(directory, "-c", file.toString());
-        try (TestingNode.Client client = node.connect("")) {
+        node = TestingNodeProcess.start(directory, "-c", file.toString());
+        try (TestingNodeProcess.Client client = node.connect("")) {
             client.request(
                     "$JS.API.STREAM.CREATE.S",
                     "{\"name\":\"S\",\"subjects\":[\"s\"],\"persist_mode\":\"" + persistMode + "\"}");

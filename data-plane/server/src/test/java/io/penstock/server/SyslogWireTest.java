@@ -35,9 +35,9 @@ class SyslogWireTest {
         try (DatagramSocket daemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             daemon.setSoTimeout(PATIENCE_MILLIS);
             String[] flags = {"-a", "127.0.0.1", "-p", "-1", "-r", "udp://127.0.0.1:" + daemon.getLocalPort()};
-            try (TestingNode node = reference
-                    ? TestingNode.start(Programs.reference(), folder, flags)
-                    : TestingNode.start(folder, flags)) {
+            try (TestingNodeProcess node = reference
+                    ? TestingNodeProcess.start(Programs.reference(), folder, flags)
+                    : TestingNodeProcess.start(folder, flags)) {
                 DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);
                 daemon.receive(packet);
 
@@ -56,7 +56,8 @@ class SyslogWireTest {
                     remote_syslog: "tcp://127.0.0.1:%d"
                     prof_port: 65432
                     """.formatted(daemon.getLocalPort()));
-            try (TestingNode node = TestingNode.start(folder, "-c", config.toString(), "--profile", "65432");
+            try (TestingNodeProcess node =
+                            TestingNodeProcess.start(folder, "-c", config.toString(), "--profile", "65432");
                     Socket socket = daemon.accept()) {
                 socket.setSoTimeout(PATIENCE_MILLIS);
                 node.ports();

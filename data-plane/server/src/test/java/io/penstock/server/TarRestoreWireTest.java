@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.server.TestingNode.Client;
+import io.penstock.server.TestingNodeProcess.Client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,13 +42,13 @@ class TarRestoreWireTest {
     private static Path directory;
 
     @AutoClose
-    private static TestingNode node;
+    private static TestingNodeProcess node;
 
     private Client client;
 
     @BeforeAll
     static void start() throws IOException {
-        node = TestingNode.start(directory, "-js", "-sd", directory.toString(), "-a", "127.0.0.1", "-p", "-1");
+        node = TestingNodeProcess.start(directory, "-js", "-sd", directory.toString(), "-a", "127.0.0.1", "-p", "-1");
     }
 
     @BeforeEach
@@ -65,9 +65,9 @@ class TarRestoreWireTest {
     }
 
     private static void cli(String... arguments) throws IOException {
-        assertThat(TestingNodes.cli()).as("the nats command").isNotNull();
+        assertThat(TestingProcessCluster.cli()).as("the nats command").isNotNull();
         List<String> command = new ArrayList<>(List.of(
-                TestingNodes.cli().toString(),
+                TestingProcessCluster.cli().toString(),
                 "--no-context",
                 "--timeout=60s",
                 "--server=nats://127.0.0.1:" + node.port("nats")));
@@ -76,7 +76,7 @@ class TarRestoreWireTest {
         Awaitility.await("a connection")
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(TestingNodes.PATIENCE)
+                .atMost(TestingProcessCluster.PATIENCE)
                 .until(() -> {
                     Process process = new ProcessBuilder(command)
                             .redirectErrorStream(true)

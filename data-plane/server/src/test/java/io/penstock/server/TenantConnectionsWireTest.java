@@ -57,12 +57,12 @@ class TenantConnectionsWireTest {
         NKeyPair control = pair(KeyType.USER);
         NKeyPair stranger = pair(KeyType.USER);
         String workerJwt = user(worker, account, account, BEARER);
-        try (TestingNode node =
-                        TestingNode.start(directory, "-c", configuration().toString());
-                TestingNode.Client own = connect(node, workerJwt);
-                TestingNode.Client management =
+        try (TestingNodeProcess node = TestingNodeProcess.start(
+                        directory, "-c", configuration().toString());
+                TestingNodeProcess.Client own = connect(node, workerJwt);
+                TestingNodeProcess.Client management =
                         connect(node, user(control, account, managementKey, UserLimits.SCOPED));
-                TestingNode.Client other = connect(node, user(stranger, neighbour, neighbour, BEARER))) {
+                TestingNodeProcess.Client other = connect(node, user(stranger, neighbour, neighbour, BEARER))) {
             management.ping();
             other.ping();
             String prying = "{\"auth\":true,\"state\":2,\"without_management\":false,\"acc\":\"%s\"}"
@@ -82,11 +82,11 @@ class TenantConnectionsWireTest {
         String workerJwt = user(pair(KeyType.USER), account, account, BEARER);
         String controlJwt = user(pair(KeyType.USER), account, managementKey, UserLimits.SCOPED);
         String store = directory.resolve("store").toString();
-        try (TestingNode node =
-                        TestingNode.start(directory, "-c", configuration().toString(), "-js", "-sd", store);
-                TestingNode.Client tenant = connect(node, workerJwt);
-                TestingNode.Client listener = connect(node, workerJwt);
-                TestingNode.Client management = connect(node, controlJwt)) {
+        try (TestingNodeProcess node = TestingNodeProcess.start(
+                        directory, "-c", configuration().toString(), "-js", "-sd", store);
+                TestingNodeProcess.Client tenant = connect(node, workerJwt);
+                TestingNodeProcess.Client listener = connect(node, workerJwt);
+                TestingNodeProcess.Client management = connect(node, controlJwt)) {
             String tap = "{\"name\":\"TAP\",\"subjects\":[\"$JS.API.STREAM.NAMES\"],\"no_ack\":true}";
             assertThat(tenant.request("$JS.API.STREAM.CREATE.TAP", tap)).doesNotContain("\"error\"");
             listener.send("SUB > 1\r\n");
@@ -114,12 +114,12 @@ class TenantConnectionsWireTest {
         }
     }
 
-    private String report(TestingNode node) throws Exception {
+    private String report(TestingNodeProcess node) throws Exception {
         NKeyPair user = pair(KeyType.USER);
         Path creds = Files.write(
                 directory.resolve("a.creds"),
                 CredentialsFile.write(user(user, account, account, UserLimits.UNLIMITED), user.seed()));
-        assertThat(TestingNodes.cli()).as("the nats command").isNotNull();
+        assertThat(TestingProcessCluster.cli()).as("the nats command").isNotNull();
         return new TestingCli("--server=nats://127.0.0.1:" + node.port("nats"), "--creds=" + creds, "--timeout=60s")
                 .run(0, "account", "report", "connections");
     }
@@ -158,7 +158,7 @@ class TenantConnectionsWireTest {
                 """.formatted(sign(trusted, operator), system.publicKey(), preload));
     }
 
-    private static TestingNode.Client connect(TestingNode node, String bearerJwt) throws Exception {
+    private static TestingNodeProcess.Client connect(TestingNodeProcess node, String bearerJwt) throws Exception {
         return node.connect(",\"jwt\":\"" + bearerJwt + "\"");
     }
 

@@ -50,7 +50,7 @@ class TenantKeysWireTest extends MqttCases {
     private static TestingSites sites;
 
     private static TestingIdentities identities;
-    private static TestingNode node;
+    private static TestingNodeProcess node;
     private static String jwt;
     private static int mqttPort;
     private static int leafPort;
@@ -106,7 +106,7 @@ class TenantKeysWireTest extends MqttCases {
         assertThat(connect().publish(event)).isEqualTo(0x87);
         assertThat(open().handshake(anyId().will(event))).hasToString("CONNACK 0x87");
 
-        TestingNode.Client leaf = leaf(jwt);
+        TestingNodeProcess.Client leaf = leaf(jwt);
         leaf.send("LS+ $SYS.>\r\nLMSG $SYS.REQ.USER.INFO " + EVENT + " 0\r\n\r\n");
         leaf.ping();
         request(browser, "$SYS.REQ.USER.INFO", "");
@@ -142,7 +142,7 @@ class TenantKeysWireTest extends MqttCases {
                 "{\"client_id\":\"~u~signed\"}");
         assertThat(page.findValuesAsText("user_key")).containsExactly("");
 
-        TestingNode.Client site = leaf(identities.bearer(USER));
+        TestingNodeProcess.Client site = leaf(identities.bearer(USER));
         leaf(jwt).ping();
         site.ping();
     }
@@ -191,8 +191,8 @@ class TenantKeysWireTest extends MqttCases {
                 .contains("\"issuer_key\":\"" + KEY.publicKey());
     }
 
-    private TestingNode.Client leaf(String token) throws Exception {
-        TestingNode.Client leaf = keep(new TestingNode.Client(
+    private TestingNodeProcess.Client leaf(String token) throws Exception {
+        TestingNodeProcess.Client leaf = keep(new TestingNodeProcess.Client(
                 leafPort, ",\"lang\":\"\",\"cluster\":\"edge\",\"remote_account\":\"$G\",\"jwt\":\"" + token + "\""));
         assertThat(leaf.await("INFO")).contains("connect_info");
         return leaf;

@@ -18,7 +18,8 @@ final class TestingCli {
 
     /** Runs a command that must end with this exit code, and returns both of its outputs. */
     String run(int exitCode, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(TestingNodes.cli().toString(), "--no-context"));
+        List<String> command =
+                new ArrayList<>(List.of(TestingProcessCluster.cli().toString(), "--no-context"));
         command.addAll(options);
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -39,7 +39,7 @@ record TestingClient(Connection nats) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Connects as a user whose password is its name. */
-    static TestingClient connect(TestingNode node, String user) throws IOException, InterruptedException {
+    static TestingClient connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         return new TestingClient(Nats.connect(new Options.Builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
                 .userInfo(user, user)

@@ -29,7 +29,7 @@ final class TestingLinkedTenant implements AutoCloseable {
     private final TestingSites sites;
     private final TestingIdentities identities;
     private final List<Integer> ports = FreePorts.take(6);
-    private final Map<String, TestingNode> nodes = new HashMap<>();
+    private final Map<String, TestingNodeProcess> nodes = new HashMap<>();
 
     TestingLinkedTenant(Path directory) throws IOException {
         this.directory = directory;

@@ -36,11 +36,11 @@ final class TestingLoad implements AutoCloseable {
     private final List<Future<Void>> clients = new ArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
 
-    static Connection connect(TestingNode node) throws IOException, InterruptedException {
+    static Connection connect(TestingNodeProcess node) throws IOException, InterruptedException {
         return Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
                 .userInfo("a", "a")
-                .connectionTimeout(TestingNodes.PATIENCE)
+                .connectionTimeout(TestingProcessCluster.PATIENCE)
                 .reconnectWait(Duration.ofMillis(100))
                 .build());
     }
@@ -62,9 +62,9 @@ final class TestingLoad implements AutoCloseable {
     }
 
     /** Publishes up to 200 messages a second through a node, until {@link #finish}. */
-    void publish(TestingNode node, String subject) {
+    void publish(TestingNodeProcess node, String subject) {
         start(() -> {
-            try (TestingNode.Client client = node.connect(",\"user\":\"a\",\"pass\":\"a\"")) {
+            try (TestingNodeProcess.Client client = node.connect(",\"user\":\"a\",\"pass\":\"a\"")) {
                 while (!end.await(5, TimeUnit.MILLISECONDS)) {
                     answers.add(client.request(subject, "x"));
                 }
@@ -77,7 +77,8 @@ final class TestingLoad implements AutoCloseable {
     }
 
     /** Puts so many objects through a node, or the next one when that goes; a put that fails is followed by another. */
-    void put(TestingNode node, String bucket, String prefix, int count) throws IOException, InterruptedException {
+    void put(TestingNodeProcess node, String bucket, String prefix, int count)
+            throws IOException, InterruptedException {
         Connection connection = connect(node);
         start(() -> {
             try {
@@ -110,7 +111,7 @@ final class TestingLoad implements AutoCloseable {
     void finish() throws InterruptedException, ExecutionException, TimeoutException {
         end.countDown();
         for (Future<Void> client : clients) {
-            client.get(TestingNodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            client.get(TestingProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

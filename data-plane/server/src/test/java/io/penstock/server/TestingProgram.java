@@ -18,9 +18,9 @@ enum TestingProgram {
     private static final String COMMON = "listen: \"127.0.0.1:-1\"\n";
 
     /** Starts the server with this configuration, and waits until it listens. */
-    TestingNode start(Path directory, String configuration) throws IOException {
+    TestingNodeProcess start(Path directory, String configuration) throws IOException {
         String file = write(directory, configuration).toString();
-        TestingNode node = TestingNode.start(executable(), directory, "-c", file);
+        TestingNodeProcess node = TestingNodeProcess.start(executable(), directory, "-c", file);
         node.ports();
         return node;
     }
@@ -37,7 +37,7 @@ enum TestingProgram {
     }
 
     /** Replaces the configuration of a node that runs in this directory; the result is what the reload logged. */
-    static String reload(TestingNode node, Path directory, String configuration)
+    static String reload(TestingNodeProcess node, Path directory, String configuration)
             throws IOException, InterruptedException {
         write(directory, configuration);
         int before = node.log().length();

@@ -37,11 +37,11 @@ final class TestingSites implements AutoCloseable {
     }
 
     /** Starts a server of this name; its store folder is {@code @STORE@}. */
-    TestingNode start(TestingProgram program, String name, String configuration) throws IOException {
+    TestingNodeProcess start(TestingProgram program, String name, String configuration) throws IOException {
         return keep(program.start(directory.resolve(name), complete(name, configuration)));
     }
 
-    void reload(TestingNode node, String name, String configuration) throws IOException, InterruptedException {
+    void reload(TestingNodeProcess node, String name, String configuration) throws IOException, InterruptedException {
         assertThat(TestingProgram.reload(node, directory.resolve(name), complete(name, configuration)))
                 .contains("Reloaded server configuration");
     }
@@ -53,12 +53,12 @@ final class TestingSites implements AutoCloseable {
     }
 
     /** @param user whose password is {@code p}; null for none */
-    Connection connect(TestingNode node, String user) throws IOException, InterruptedException {
+    Connection connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         Options.Builder options = Options.builder();
         return connect(node, user == null ? options : options.userInfo(user, "p"));
     }
 
-    Connection connect(TestingNode node, Options.Builder options) throws IOException, InterruptedException {
+    Connection connect(TestingNodeProcess node, Options.Builder options) throws IOException, InterruptedException {
         return keep(Nats.connect(options.server("nats://127.0.0.1:" + node.port("nats"))
                 .connectionTimeout(PATIENCE)
                 .noReconnect()
@@ -78,7 +78,7 @@ final class TestingSites implements AutoCloseable {
                 .pollInterval(TestingClient.BACKOFF);
     }
 
-    static void awaitLinks(TestingNode node, int count) {
+    static void awaitLinks(TestingNodeProcess node, int count) {
         await(count + " links", () -> node.json("leafz").path("leafnodes").asInt() == count);
     }
 
@@ -114,6 +114,6 @@ final class TestingSites implements AutoCloseable {
 
     @Override
     public void close() {
-        TestingNode.closeAll(opened);
+        TestingNodeProcess.closeAll(opened);
     }
 }

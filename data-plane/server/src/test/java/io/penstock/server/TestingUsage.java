@@ -44,23 +44,26 @@ final class TestingUsage implements AutoCloseable {
         return new Options.Builder()
                 .server(url)
                 .userInfo(user, user)
-                .connectionTimeout(TestingNodes.PATIENCE)
+                .connectionTimeout(TestingProcessCluster.PATIENCE)
                 .errorListener(new ErrorListener() {});
     }
 
-    static Options.Builder client(TestingNode node, String user) throws IOException {
+    static Options.Builder client(TestingNodeProcess node, String user) throws IOException {
         return client("nats://127.0.0.1:" + node.port("nats"), user);
     }
 
     /** Repeats until nothing is thrown: a stream may be missing or without a leader. */
     static void eventually(ThrowingRunnable check) {
-        Awaitility.await().atMost(TestingNodes.PATIENCE).pollInSameThread().untilAsserted(() -> {
-            try {
-                check.run();
-            } catch (IOException | JetStreamApiException e) {
-                throw new AssertionError(e);
-            }
-        });
+        Awaitility.await()
+                .atMost(TestingProcessCluster.PATIENCE)
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    try {
+                        check.run();
+                    } catch (IOException | JetStreamApiException e) {
+                        throw new AssertionError(e);
+                    }
+                });
     }
 
     JetStreamManagement streams() throws IOException {

@@ -63,7 +63,7 @@ class TlsWireTest {
     }
 
     /** A TLS socket before its handshake; on the client port, after the INFO. */
-    private static SSLSocket open(TestingNode node, String listener, SSLContext context) throws IOException {
+    private static SSLSocket open(TestingNodeProcess node, String listener, SSLContext context) throws IOException {
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), node.port(listener));
         plain.setSoTimeout(90_000);
         int next = listener.equals("nats") ? 0 : '\n';
@@ -79,7 +79,7 @@ class TlsWireTest {
     }
 
     /** Whether a client with this certificate gets an answer to its PING. */
-    private static boolean admits(TestingNode node, String listener, Issued client) throws Exception {
+    private static boolean admits(TestingNodeProcess node, String listener, Issued client) throws Exception {
         try (SSLSocket socket = open(node, listener, authority.client(client))) {
             if (listener.equals("nats")) {
                 return "PONG".equals(login(socket));
@@ -117,7 +117,7 @@ class TlsWireTest {
         Path all = joined("all.pem", leaf.key(), leaf.certificate(), intermediate.certificate());
         forms.add(new Issued(all, all));
         String https = "https: \"127.0.0.1:-1\"\n";
-        try (TestingNode node = program.start(directory, https + listeners(server.settings()))) {
+        try (TestingNodeProcess node = program.start(directory, https + listeners(server.settings()))) {
             for (Issued form : forms) {
                 assertThat(TestingProgram.reload(node, directory, https + listeners(form.settings())))
                         .contains(RELOADED);
@@ -158,7 +158,7 @@ class TlsWireTest {
         String users =
                 rows.stream().map(row -> "{user: \"" + row.user() + "\"}").collect(Collectors.joining(","));
         String settings = server.settings() + ", " + authority.trusted() + ", verify_and_map: true";
-        try (TestingNode node = program.start(
+        try (TestingNodeProcess node = program.start(
                 directory, listeners(settings) + "authorization { timeout: 10, users: [" + users + "] }")) {
             node.allowError("TLS handshake error: (certificate_unknown)");
             node.allowError("TLS handshake error: (certificate_required)");
@@ -190,7 +190,7 @@ class TlsWireTest {
         Issued named = authority.issue(EC, "/CN=named", "subjectAltName=DNS:*.example.test");
         String settings = "certs: [{" + server.settings() + "}, {" + named.settings() + "}],"
                 + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384], curve_preferences: [CurveP256]";
-        try (TestingNode node = program.start(directory, tls(settings) + "https: \"127.0.0.1:-1\"")) {
+        try (TestingNodeProcess node = program.start(directory, tls(settings) + "https: \"127.0.0.1:-1\"")) {
             node.allowError("No common named group");
             try (SSLSocket socket = open(node, "nats", authority.client(null))) {
                 SSLParameters parameters = socket.getSSLParameters();
@@ -252,7 +252,7 @@ class TlsWireTest {
         String first = tls(settings.formatted(TlsEndpoint.pin(pinned.parsed())));
         String webSocket =
                 "websocket { listen: \"127.0.0.1:-1\"\n handshake_timeout: \"60s\"\n no_tls: true\n" + first + "}";
-        try (TestingNode node = program.start(directory, first + webSocket);
+        try (TestingNodeProcess node = program.start(directory, first + webSocket);
                 SSLSocket before = open(node, "nats", authority.client(pinned))) {
             node.allowError("the certificate is not in pinned_certs");
             assertThat(admits(node, "websocket", pinned)).isTrue();
@@ -276,9 +276,9 @@ class TlsWireTest {
         String cluster = "server_name: %s\njetstream { store_dir: \"%s\" }\n"
                 + "cluster { name: c, listen: \"127.0.0.1:-1\", routes: [%s]\n %s }";
         String route = "\"nats://127.0.0.1:%d\"";
-        try (TestingNode wrong = member(cluster, "wrong", "", elsewhere);
-                TestingNode one = member(cluster, "one", "", traditionalRsa);
-                TestingNode two = member(
+        try (TestingNodeProcess wrong = member(cluster, "wrong", "", elsewhere);
+                TestingNodeProcess one = member(cluster, "one", "", traditionalRsa);
+                TestingNodeProcess two = member(
                         cluster,
                         "two",
                         route.formatted(one.port("cluster")) + "," + route.formatted(wrong.port("cluster")),
@@ -298,7 +298,7 @@ class TlsWireTest {
         }
     }
 
-    private TestingNode member(String cluster, String name, String routes, Issued own) throws IOException {
+    private TestingNodeProcess member(String cluster, String name, String routes, Issued own) throws IOException {
         Path folder = directory.resolve(name);
         return TestingProgram.OURS.start(
                 folder, cluster.formatted(name, folder, routes, tls(own.settings() + ", " + authority.trusted())));
@@ -341,7 +341,7 @@ class TlsWireTest {
     void logsARefusedCertificate() throws Exception {
         Issued stranger = new TestingAuthority(directory.resolve("other")).issue(EC, "/CN=stranger");
         String settings = server.settings() + ", " + authority.trusted() + ", verify: true";
-        try (TestingNode node = TestingProgram.OURS.start(directory, listeners(settings))) {
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, listeners(settings))) {
             node.allowError("TLS handshake error");
             assertThat(admits(node, "nats", stranger)).isFalse();
             assertThat(admits(node, "nats", null)).isFalse();

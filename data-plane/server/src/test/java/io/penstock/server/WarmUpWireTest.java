@@ -16,10 +16,10 @@ class WarmUpWireTest {
 
     @Test
     void aNodeIsReadyAfterItsWarmUpWhichLeavesNoTrace() throws Exception {
-        try (TestingNodes nodes = new TestingNodes(directory, 1, null, new TestingPem(directory))) {
+        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 1, null, new TestingPem(directory))) {
             nodes.jetStream("warm_up: \"170s\", key: secret");
             nodes.start(0);
-            TestingNode node = nodes.node(0);
+            TestingNodeProcess node = nodes.node(0);
             TestingClient.eventually()
                     .until(() -> node.get("healthz?joined=1").body().contains("warming up"));
             assertThat(node.get("healthz").statusCode()).isEqualTo(200);

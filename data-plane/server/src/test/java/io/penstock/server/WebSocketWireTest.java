@@ -59,7 +59,7 @@ class WebSocketWireTest {
                 new Row(0x09, "", "[1002 control frame does not have final bit set]"),
                 new Row(0x80, "x", "[1002 invalid continuation frame]"),
                 new Row(0x83, "x", "[1002 unknown opcode 3]"));
-        try (TestingNode node = program.start(directory, LISTENER.formatted(""))) {
+        try (TestingNodeProcess node = program.start(directory, LISTENER.formatted(""))) {
             for (Row row : rows) {
                 if (program == TestingProgram.REFERENCE && row.answer().startsWith("[1002")) {
                     // nats-server queues these frames, but mostly closes the socket before they are written.
@@ -83,7 +83,7 @@ class WebSocketWireTest {
     @ParameterizedTest
     @EnumSource
     void takesLongRequestsAndFramesOfAnyShape(TestingProgram program) throws Exception {
-        try (TestingNode node = program.start(directory, LISTENER.formatted(""))) {
+        try (TestingNodeProcess node = program.start(directory, LISTENER.formatted(""))) {
             node.allowError("handshake error: the request is larger than");
             node.allowError("handshake error: origin not allowed");
             int port = node.port("websocket");
@@ -137,7 +137,7 @@ class WebSocketWireTest {
     }
 
     /** Logs in with this header as a user who may come from that network only; the result is the server's answer. */
-    private static String login(TestingNode node, NKeyPair account, String network, String forwardedFor)
+    private static String login(TestingNodeProcess node, NKeyPair account, String network, String forwardedFor)
             throws Exception {
         NKeyPair user = NKeyPair.generate(KeyType.USER, new SecureRandom());
         UserLimits limits =
@@ -176,7 +176,7 @@ class WebSocketWireTest {
                 + "trusted_keys: " + operator.publicKey() + "\nresolver: MEMORY\nresolver_preload { "
                 + account.publicKey()
                 + ": " + sign(AccountClaims.builder(account.publicKey(), "A").build(), operator) + " }";
-        try (TestingNode node = program.start(directory, configuration.formatted(""))) {
+        try (TestingNodeProcess node = program.start(directory, configuration.formatted(""))) {
             node.allowError("X-Forwarded-For of a trusted proxy is no IP address");
             assertThat(login(node, account, "203.0.113.0/24", "203.0.113.9")).contains("Authorization Violation");
             assertThat(login(node, account, "127.0.0.0/8", "203.0.113.9")).isEqualTo("admitted from 127.0.0.1");

@@ -39,11 +39,11 @@ class WorkersWireTest {
     @TempDir
     private static Path directory;
 
-    private static TestingNodes nodes;
+    private static TestingProcessCluster nodes;
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new TestingNodes(directory, 3, null, null);
+        nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.accounts("""
                 accounts {
                   $SYS { users: [{user: sys, password: sys}] }

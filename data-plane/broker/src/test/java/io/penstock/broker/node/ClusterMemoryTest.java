@@ -18,7 +18,7 @@ class ClusterMemoryTest {
         String subscriptions = IntStream.range(0, 2000)
                 .mapToObj(i -> "SUB s." + i + " " + i + "\r\n")
                 .collect(Collectors.joining());
-        try (TestingNodes nodes = TestingNodes.start(
+        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(
                         3,
                         cluster -> cluster,
                         broker -> broker.reload(broker.options().toBuilder()
@@ -35,7 +35,7 @@ class ClusterMemoryTest {
             assertThat(nodes.get(0).broker().accounts().find("A").subscriptionCount())
                     .isBetween(400, 600);
             other.exchange("SUB b 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "B", "b");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "B", "b");
             sender.publish("b", "hello");
             assertThat(other.until("hello")).endsWith("MSG b 1 5\r\n");
         }
@@ -43,7 +43,7 @@ class ClusterMemoryTest {
 
     @Test
     void aRouteThatTakesNothingIsCutOffAtTheNodesBound() throws Exception {
-        try (TestingNodes nodes = TestingNodes.start(
+        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(
                         2,
                         cluster -> cluster.writeDeadline(Duration.ofMinutes(5)),
                         broker -> broker.reload(broker.options().toBuilder()
@@ -55,7 +55,7 @@ class ClusterMemoryTest {
                 stuck.join();
                 return 1;
             });
-            TestingNodes.awaitInterest(nodes.get(0), "A", "flood");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "flood");
             Broker sending = nodes.get(0).broker();
             try {
                 Traffic.flood(

@@ -41,8 +41,8 @@ class MeshTest {
     @TempDir
     Path folder;
 
-    private static TestingNodes.Node node(String name, int port, RouteAddress... routes) throws Exception {
-        return TestingNodes.node(name, port, List.of(routes), PLAIN, MeshTest::nothing);
+    private static TestingEmbeddedNodes.Node node(String name, int port, RouteAddress... routes) throws Exception {
+        return TestingEmbeddedNodes.node(name, port, List.of(routes), PLAIN, MeshTest::nothing);
     }
 
     private static void nothing(Broker broker) {}
@@ -63,14 +63,14 @@ class MeshTest {
         }
     }
 
-    private static void awaitPair(TestingNodes.Node one, TestingNodes.Node two) {
+    private static void awaitPair(TestingEmbeddedNodes.Node one, TestingEmbeddedNodes.Node two) {
         TestingSide.await(
                 "both nodes connected",
                 () -> one.broker().cluster().nodes().containsKey(two.name())
                         && two.broker().cluster().nodes().containsKey(one.name()));
     }
 
-    private static String greet(TestingNodes.Node node, String text) throws Exception {
+    private static String greet(TestingEmbeddedNodes.Node node, String text) throws Exception {
         try (RawClient raw = new RawClient(node.broker().clusterAddress().getPort())) {
             assertThat(raw.info).contains("\"cluster\":\"TEST\"").contains("\"route_pool_size\":3");
             raw.send(text);
@@ -86,7 +86,7 @@ class MeshTest {
 
     @Test
     void refusesWhoDoesNotBelongHere() throws Exception {
-        try (TestingNodes.Node one = node("n1", 0)) {
+        try (TestingEmbeddedNodes.Node one = node("n1", 0)) {
             assertThat(greet(one, route("NX", "x", "OTHER")))
                     .isEqualTo("-ERR 'Rejecting connection, cluster name \"OTHER\" does not match \"TEST\"'\r\n");
             assertThat(greet(one, route("NX", "n1", "TEST")))
@@ -105,8 +105,8 @@ class MeshTest {
 
     @Test
     void letsADoubtedNodeGoUnlessItAnswers() throws Exception {
-        try (TestingNodes.Node one = node("n1", 0);
-                TestingNodes.Node two =
+        try (TestingEmbeddedNodes.Node one = node("n1", 0);
+                TestingEmbeddedNodes.Node two =
                         node("n2", 0, local(one.broker().clusterAddress().getPort()));
                 RawClient paused = new RawClient(one.broker().clusterAddress().getPort());
                 RawClient silent = new RawClient(one.broker().clusterAddress().getPort())) {
@@ -130,13 +130,13 @@ class MeshTest {
     void demandsTheSecretOfTheCluster() throws Exception {
         UnaryOperator<ClusterOptions.Builder> secret =
                 cluster -> cluster.user("r").password("right");
-        try (TestingNodes.Node one = TestingNodes.node("n1", 0, List.of(), secret, MeshTest::nothing)) {
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node("n1", 0, List.of(), secret, MeshTest::nothing)) {
             assertThat(greet(one, route("NX", "x", "TEST"))).isEqualTo("-ERR 'Authorization Violation'\r\n");
             int port = one.broker().clusterAddress().getPort();
             RouteAddress wrong = new RouteAddress("127.0.0.1", port, "r", "wrong");
             RouteAddress right = new RouteAddress("127.0.0.1", port, "r", "right");
-            try (TestingNodes.Node two = node("n2", 0, wrong);
-                    TestingNodes.Node three = node("n3", 0, right)) {
+            try (TestingEmbeddedNodes.Node two = node("n2", 0, wrong);
+                    TestingEmbeddedNodes.Node three = node("n3", 0, right)) {
                 awaitPair(one, three);
                 // Gossip brings the second's address to nobody, so it stays outside.
                 assertThat(two.broker().cluster().nodes()).isEmpty();
@@ -150,9 +150,9 @@ class MeshTest {
         String hash = "$2a$04$9RkpsYHSh8GY6Dk3z2x8Ou.t/GXHMOQWFu.OAqV2ug4ZQ4d4nLmFm";
         String hashed = at.favre.lib.crypto.bcrypt.BCrypt.withDefaults().hashToString(4, "right".toCharArray());
         assertThat(hashed).hasSameSizeAs(hash);
-        try (TestingNodes.Node one = TestingNodes.node(
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node(
                         "n1", 0, List.of(), cluster -> cluster.user("r").password(hashed), MeshTest::nothing);
-                TestingNodes.Node two = TestingNodes.node(
+                TestingEmbeddedNodes.Node two = TestingEmbeddedNodes.node(
                         "n2",
                         0,
                         List.of(one.routeAddress()),
@@ -165,7 +165,8 @@ class MeshTest {
     @Test
     void aNodeThatIsToldToDialItselfIsNoPeer() throws Exception {
         int port = freePort();
-        try (TestingNodes.Node one = node("n1", port, local(port), new RouteAddress("localhost", port, null, null))) {
+        try (TestingEmbeddedNodes.Node one =
+                node("n1", port, local(port), new RouteAddress("localhost", port, null, null))) {
             TestingSide.await("itself recognised", () -> one.broker().cluster().expectedNodes() == 1);
             assertThat(one.broker().cluster().nodes()).isEmpty();
             TestingSide.await("no route left", () -> one.broker().routes(false).isEmpty());
@@ -177,8 +178,8 @@ class MeshTest {
         for (int i = 0; i < 5; i++) {
             int first = freePort();
             int second = freePort();
-            try (TestingNodes.Node one = node("n1", first, local(first), local(second));
-                    TestingNodes.Node two = node("n2", second, local(first), local(second))) {
+            try (TestingEmbeddedNodes.Node one = node("n1", first, local(first), local(second));
+                    TestingEmbeddedNodes.Node two = node("n2", second, local(first), local(second))) {
                 awaitPair(one, two);
                 TestingSide.await(
                         "four connections, one of them the system account's", () -> fourRoutes(one) && fourRoutes(two));
@@ -188,7 +189,7 @@ class MeshTest {
         }
     }
 
-    private static boolean fourRoutes(TestingNodes.Node node) {
+    private static boolean fourRoutes(TestingEmbeddedNodes.Node node) {
         List<RouteSnapshot> routes = node.broker().routes(false);
         return routes.size() == 4
                 && routes.stream()
@@ -198,13 +199,13 @@ class MeshTest {
     }
 
     /** One message each way. */
-    private static void exchange(TestingNodes.Node one, TestingNodes.Node two) throws Exception {
+    private static void exchange(TestingEmbeddedNodes.Node one, TestingEmbeddedNodes.Node two) throws Exception {
         try (RawClient here = one.connect("a");
                 RawClient there = two.connect("a")) {
             there.exchange("SUB to.two 1\r\n");
             here.exchange("SUB to.one 1\r\n");
-            TestingNodes.awaitInterest(one, "A", "to.two");
-            TestingNodes.awaitInterest(two, "A", "to.one");
+            TestingEmbeddedNodes.awaitInterest(one, "A", "to.two");
+            TestingEmbeddedNodes.awaitInterest(two, "A", "to.one");
             here.publish("to.two", "x");
             there.publish("to.one", "y");
             assertThat(there.until("x\r\n")).isEqualTo("MSG to.two 1 1\r\n");
@@ -217,22 +218,22 @@ class MeshTest {
         TestingCertificate certificate = TestingCertificate.make(folder, "node");
         TestingCertificate stranger = TestingCertificate.make(folder, "stranger");
         UnaryOperator<ClusterOptions.Builder> ours = cluster -> cluster.tls(tls(certificate, certificate));
-        try (TestingNodes.Node one = TestingNodes.node("n1", 0, List.of(), ours, MeshTest::nothing);
-                TestingNodes.Node two =
-                        TestingNodes.node("n2", 0, List.of(one.routeAddress()), ours, MeshTest::nothing);
-                TestingNodes.Node foreign = TestingNodes.node(
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node("n1", 0, List.of(), ours, MeshTest::nothing);
+                TestingEmbeddedNodes.Node two =
+                        TestingEmbeddedNodes.node("n2", 0, List.of(one.routeAddress()), ours, MeshTest::nothing);
+                TestingEmbeddedNodes.Node foreign = TestingEmbeddedNodes.node(
                         "n3",
                         0,
                         List.of(one.routeAddress()),
                         cluster -> cluster.tls(tls(stranger, certificate)),
                         MeshTest::nothing);
-                TestingNodes.Node trusting = TestingNodes.node(
+                TestingEmbeddedNodes.Node trusting = TestingEmbeddedNodes.node(
                         "n4",
                         0,
                         List.of(one.routeAddress()),
                         cluster -> cluster.tls(tls(certificate, stranger)),
                         MeshTest::nothing);
-                TestingNodes.Node plain = node("n5", 0, one.routeAddress())) {
+                TestingEmbeddedNodes.Node plain = node("n5", 0, one.routeAddress())) {
             awaitPair(one, two);
             exchange(one, two);
             assertThat(one.broker().cluster().nodes().keySet()).containsExactly("n2");
@@ -270,9 +271,9 @@ class MeshTest {
     private static void assertCompression(CompressionMode here, CompressionMode there, String expected)
             throws Exception {
         RoundTripThresholds hours = new RoundTripThresholds(List.of(Duration.ofHours(1), Duration.ofHours(2)));
-        try (TestingNodes.Node one = TestingNodes.node(
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node(
                         "n1", 0, List.of(), cluster -> cluster.compression(here).thresholds(hours), MeshTest::nothing);
-                TestingNodes.Node two = TestingNodes.node(
+                TestingEmbeddedNodes.Node two = TestingEmbeddedNodes.node(
                         "n2",
                         0,
                         List.of(one.routeAddress()),
@@ -286,7 +287,7 @@ class MeshTest {
             try (RawClient receiver = two.connect("a");
                     RawClient sender = one.connect("a")) {
                 receiver.exchange("SUB big 1\r\n");
-                TestingNodes.awaitInterest(one, "A", "big");
+                TestingEmbeddedNodes.awaitInterest(one, "A", "big");
                 String big = "compress me ".repeat(20_000);
                 sender.publish("big", big);
                 assertThat(receiver.until(big + "\r\n")).isEqualTo("MSG big 1 " + big.length() + "\r\n");
@@ -296,13 +297,13 @@ class MeshTest {
 
     @Test
     void nodesOfDifferentPoolsAgreeAndAccountsMayHaveAConnectionOfTheirOwn() throws Exception {
-        try (TestingNodes.Node one = TestingNodes.node(
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node(
                         "n1",
                         0,
                         List.of(),
                         cluster -> cluster.poolSize(5).accounts(Set.of("A", "B")),
                         MeshTest::nothing);
-                TestingNodes.Node two = TestingNodes.node(
+                TestingEmbeddedNodes.Node two = TestingEmbeddedNodes.node(
                         "n2",
                         0,
                         List.of(one.routeAddress()),
@@ -319,12 +320,12 @@ class MeshTest {
 
     @Test
     void aRouteThatBreaksComesBackWithAllInterest() throws Exception {
-        try (TestingNodes nodes = TestingNodes.start(3);
+        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(3);
                 RawClient receiver = nodes.get(1).connect("a");
                 RawClient sender = nodes.get(0).connect("a")) {
             receiver.exchange("SUB steady 1\r\n");
             for (int i = 0; i < 50; i++) {
-                TestingNodes.awaitInterest(nodes.get(0), "A", "steady");
+                TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "steady");
                 sender.publish("steady", "" + i);
                 assertThat(receiver.until("\r\n" + i + "\r\n")).endsWith("MSG steady 1 " + ("" + i).length());
                 Broker broken = nodes.get(i % 3).broker();
@@ -351,11 +352,11 @@ class MeshTest {
                 "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII),
                 "SSH-2.0-OpenSSH_9.2\r\n".getBytes(StandardCharsets.US_ASCII),
                 noise);
-        try (TestingNodes nodes = TestingNodes.start(3);
+        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(3);
                 RawClient receiver = nodes.get(1).connect("a");
                 RawClient sender = nodes.get(0).connect("a")) {
             receiver.exchange("SUB calm 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "calm");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "calm");
             Broker flooded = nodes.get(0).broker();
             TestingSide.await("eight routes", () -> ids(flooded).size() == 8);
             Set<Long> routes = ids(flooded);
@@ -407,9 +408,9 @@ class MeshTest {
     @Test
     void listenersLearnThatANodeWentAndThatItsProcessIsGoneAndThatItCameBack() throws Exception {
         int port = freePort();
-        try (TestingNodes.Node one = node("n1", 0)) {
+        try (TestingEmbeddedNodes.Node one = node("n1", 0)) {
             Queue<Seen> seen = watch(one.broker());
-            TestingNodes.Node two = node("n2", port, one.routeAddress());
+            TestingEmbeddedNodes.Node two = node("n2", port, one.routeAddress());
             TestingSide.await("n2", () -> seen.contains(new Seen("up", "n2", false)));
             two.close();
             TestingSide.await("the news", () -> seen.size() == 3);
@@ -417,7 +418,7 @@ class MeshTest {
                     .containsExactly(
                             new Seen("up", "n2", false), new Seen("down", "n2", false), new Seen("down", "n2", true));
             // The same name and port, another process; this time it knows nobody, and is found all the same.
-            try (TestingNodes.Node again = node("n2", port)) {
+            try (TestingEmbeddedNodes.Node again = node("n2", port)) {
                 TestingSide.await("n2 again", () -> seen.size() == 4);
                 awaitPair(one, again);
                 exchange(one, again);
@@ -427,12 +428,12 @@ class MeshTest {
 
     @Test
     void clientsAreToldWhereElseTheyCanConnect() throws Exception {
-        try (TestingNodes.Node one = node("n1", 0);
+        try (TestingEmbeddedNodes.Node one = node("n1", 0);
                 RawClient client =
                         RawClient.connect(one.broker().clientAddress().getPort(), "\"protocol\":1,\"user\":\"a\"")) {
             assertThat(client.info).doesNotContain("connect_urls");
             client.exchange("");
-            TestingNodes.Node two = node("n2", 0, one.routeAddress());
+            TestingEmbeddedNodes.Node two = node("n2", 0, one.routeAddress());
             String own = "127.0.0.1:" + one.broker().clientAddress().getPort();
             String other = "127.0.0.1:" + two.broker().clientAddress().getPort();
             assertThat(untilInfo(client)).contains("\"connect_urls\":[\"" + own + "\",\"" + other + "\"]");
@@ -455,8 +456,8 @@ class MeshTest {
 
     @Test
     void aLameDuckTellsItsClientsOfTheOthersAlone() throws Exception {
-        try (TestingNodes.Node one = node("n1", 0);
-                TestingNodes.Node two = node("n2", 0, one.routeAddress())) {
+        try (TestingEmbeddedNodes.Node one = node("n1", 0);
+                TestingEmbeddedNodes.Node two = node("n2", 0, one.routeAddress())) {
             awaitPair(one, two);
             try (RawClient client =
                     RawClient.connect(one.broker().clientAddress().getPort(), "\"protocol\":1,\"user\":\"a\"")) {
@@ -475,8 +476,8 @@ class MeshTest {
 
     @Test
     void aNodeThatIsNotToAdvertiseIsNotNamed() throws Exception {
-        try (TestingNodes.Node one = node("n1", 0);
-                TestingNodes.Node two = TestingNodes.node(
+        try (TestingEmbeddedNodes.Node one = node("n1", 0);
+                TestingEmbeddedNodes.Node two = TestingEmbeddedNodes.node(
                         "n2",
                         0,
                         List.of(one.routeAddress()),
@@ -505,20 +506,20 @@ class MeshTest {
     void aPartnerThatTakesNothingIsLetGo() throws Exception {
         UnaryOperator<ClusterOptions.Builder> quick =
                 cluster -> cluster.writeDeadline(Duration.ofMillis(300)).poolSize(1);
-        try (TestingNodes.Node one = TestingNodes.node("n1", 0, List.of(), quick, MeshTest::nothing);
+        try (TestingEmbeddedNodes.Node one = TestingEmbeddedNodes.node("n1", 0, List.of(), quick, MeshTest::nothing);
                 RawClient fake = new RawClient(one.broker().clusterAddress().getPort());
                 RawClient sender = one.connect("a")) {
             fake.send(route("NX", "x", "TEST").replace("\"port\":1", "\"port\":1,\"route_pool_size\":1"));
             fake.until("PONG\r\n");
             fake.send("RS+ A flood\r\n");
-            TestingNodes.awaitInterest(one, "A", "flood");
+            TestingEmbeddedNodes.awaitInterest(one, "A", "flood");
             byte[] message = ("PUB flood 60000\r\n" + "z".repeat(60_000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
             long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
             while (one.broker().stats().routes().traffic().slowConsumers() == 0) {
                 assertThat(System.nanoTime()).isLessThan(end);
                 sender.send(message);
             }
-            TestingNodes.awaitNoInterest(one, "A", "flood");
+            TestingEmbeddedNodes.awaitNoInterest(one, "A", "flood");
         }
     }
 
@@ -526,7 +527,7 @@ class MeshTest {
     void aLaterRouteDoesNotReplaceWhatANodeSaidOnItsFirst() throws Exception {
         String greeting = route("NX", "x", "TEST").replace("\"port\":1", "\"port\":1,\"route_pool_size\":2");
         String info = greeting.substring(greeting.indexOf("INFO"));
-        try (TestingNodes.Node one = node("n1", 0);
+        try (TestingEmbeddedNodes.Node one = node("n1", 0);
                 RawClient first = new RawClient(one.broker().clusterAddress().getPort());
                 RawClient second = new RawClient(one.broker().clusterAddress().getPort())) {
             first.send(greeting);

@@ -16,22 +16,22 @@ import org.junit.jupiter.api.Test;
 
 /** What open routes make of a changed cluster block. A client of the second node listens, one of the first sends. */
 class RouteReloadTest {
-    private TestingNodes nodes;
-    private TestingNodes.Node sending;
-    private TestingNodes.Node listening;
+    private TestingEmbeddedNodes nodes;
+    private TestingEmbeddedNodes.Node sending;
+    private TestingEmbeddedNodes.Node listening;
     private RawClient sender;
     private RawClient listener;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = TestingNodes.start(2);
+        nodes = TestingEmbeddedNodes.start(2);
         sending = nodes.get(0);
         listening = nodes.get(1);
         sender = sending.connect("a");
         listener = listening.connect("a");
         listener.exchange("SUB open.* 1\r\nSUB secret 2\r\nSUB jobs.* workers 3\r\nSUB end 4\r\n");
         for (String subject : List.of("open.x", "secret", "jobs.x", "end")) {
-            TestingNodes.awaitInterest(sending, "A", subject);
+            TestingEmbeddedNodes.awaitInterest(sending, "A", subject);
         }
     }
 
@@ -59,7 +59,7 @@ class RouteReloadTest {
         return new SubjectPermission(List.of(), List.of(patterns));
     }
 
-    private static <T> List<T> ofRoutes(TestingNodes.Node node, Function<RouteSnapshot, T> what) {
+    private static <T> List<T> ofRoutes(TestingEmbeddedNodes.Node node, Function<RouteSnapshot, T> what) {
         return node.broker().routes(false).stream().map(what).toList();
     }
 
@@ -72,14 +72,14 @@ class RouteReloadTest {
         TestingSide.await(
                 "the other node told",
                 () -> ofRoutes(listening, RouteSnapshot::permissions).stream().allMatch(narrow::equals));
-        TestingNodes.awaitNoInterest(sending, "A", "secret");
+        TestingEmbeddedNodes.awaitNoInterest(sending, "A", "secret");
         // Once the route's loop has answered this, it has judged all.
         sending.broker().routes(true);
         assertThat(crossing("open.yes", "open.no", "secret", "jobs.yes", "jobs.no"))
                 .containsExactly("open.yes", "jobs.yes");
 
         sending.reload(cluster -> cluster);
-        TestingNodes.awaitInterest(sending, "A", "secret");
+        TestingEmbeddedNodes.awaitInterest(sending, "A", "secret");
         sending.broker().routes(true);
         assertThat(crossing("open.no", "secret", "jobs.no")).containsExactly("open.no", "secret", "jobs.no");
         assertThat(ofRoutes(sending, RouteSnapshot::id)).isEqualTo(routes);
@@ -88,11 +88,11 @@ class RouteReloadTest {
     @Test
     void importsChangeWhatIsToldOfSubscriptions() throws Exception {
         listening.reload(cluster -> cluster.permissions(new RoutePermissions(deny("secret"), SubjectPermission.ALL)));
-        TestingNodes.awaitNoInterest(sending, "A", "secret");
+        TestingEmbeddedNodes.awaitNoInterest(sending, "A", "secret");
         assertThat(crossing("open.yes", "secret")).containsExactly("open.yes");
 
         listening.reload(cluster -> cluster);
-        TestingNodes.awaitInterest(sending, "A", "secret");
+        TestingEmbeddedNodes.awaitInterest(sending, "A", "secret");
         assertThat(crossing("secret")).containsExactly("secret");
     }
 
@@ -125,8 +125,8 @@ class RouteReloadTest {
                 "routes that are " + expected,
                 () -> ofRoutes(sending, what).equals(expected)
                         && ofRoutes(listening, what).equals(expected));
-        TestingNodes.awaitInterest(sending, "A", "end");
-        TestingNodes.awaitInterest(sending, "A", "open.yes");
+        TestingEmbeddedNodes.awaitInterest(sending, "A", "end");
+        TestingEmbeddedNodes.awaitInterest(sending, "A", "open.yes");
         assertThat(crossing("open.yes")).containsExactly("open.yes");
     }
 }

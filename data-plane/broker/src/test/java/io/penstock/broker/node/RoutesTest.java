@@ -21,11 +21,11 @@ class RoutesTest {
     private static final byte[] NONE = {};
 
     @AutoClose
-    private static TestingNodes nodes;
+    private static TestingEmbeddedNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = TestingNodes.start(3);
+        nodes = TestingEmbeddedNodes.start(3);
     }
 
     @Test
@@ -105,7 +105,7 @@ class RoutesTest {
         try (RawClient receiver = nodes.get(2).connect("a");
                 RawClient publisher = nodes.get(0).connect("a")) {
             receiver.exchange("SUB large 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "large");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "large");
             publisher.publish("large", large);
             publisher.publish("large", middle);
             assertThat(receiver.until("MSG large 1 5000\r\n" + middle + "\r\n"))
@@ -145,7 +145,7 @@ class RoutesTest {
                 RawClient two = nodes.get(1).connect("a")) {
             one.exchange("SUB same.* g 1\r\nSUB same.x g 2\r\n");
             two.exchange("SUB same.> g 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "same.x.y");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "same.x.y");
             assertThat(count(one.exchange("PUB same.x 0\r\n\r\n"), "MSG")).isEqualTo(1);
         }
     }
@@ -160,7 +160,7 @@ class RoutesTest {
         try (RawClient service = nodes.get(1).connect("a");
                 RawClient client = nodes.get(0).connect("a")) {
             service.exchange("SUB svc q 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "svc");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "svc");
             // The inbox is new with each request, so its interest must arrive before the request does.
             for (int i = 0; i < 200; i++) {
                 client.send(
@@ -172,7 +172,7 @@ class RoutesTest {
             client.send("SUB _INBOX.none 200\r\nPUB nobody.there _INBOX.none 0\r\n\r\n");
             assertThat(client.until("\r\n\r\n\r\n")).contains("NATS/1.0 503");
             service.exchange("UNSUB 1\r\n");
-            TestingNodes.awaitNoInterest(nodes.get(0), "A", "svc");
+            TestingEmbeddedNodes.awaitNoInterest(nodes.get(0), "A", "svc");
             client.send("PUB svc _INBOX.none 0\r\n\r\n");
             assertThat(client.until("\r\n\r\n\r\n")).contains("NATS/1.0 503");
         }
@@ -186,8 +186,8 @@ class RoutesTest {
                 RawClient publisherB = nodes.get(0).connect("b")) {
             a.exchange("SUB > 1\r\n");
             b.exchange("SUB > 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "secret");
-            TestingNodes.awaitInterest(nodes.get(0), "B", "secret");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "secret");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "B", "secret");
             publisherA.exchange("PUB secret 1\r\nA\r\n");
             publisherB.exchange("PUB secret 1\r\nB\r\n");
             assertThat(a.until("A\r\n")).isEqualTo("MSG secret 1 1\r\n");
@@ -223,8 +223,8 @@ class RoutesTest {
                 var _ = there.subscribe("$JS.API.CONSUMER.MSG.NEXT.X.c", message -> origins.add(message.origin()));
                 RawClient client = RawClient.connect(
                         nodes.get(0).broker().clientAddress().getPort(), "\"user\":\"a\",\"name\":\"maker\"")) {
-            TestingNodes.awaitInterest(nodes.get(0), "A", "$JS.API.STREAM.CREATE.X");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "$JS.API.CONSUMER.MSG.NEXT.X.c");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "$JS.API.STREAM.CREATE.X");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "$JS.API.CONSUMER.MSG.NEXT.X.c");
             String forged = "NATS/1.0\r\nnats-request-info: {\"user\":\"admin\"}\r\nA: b\r\n\r\n";
             client.exchange("PUB $JS.API.STREAM.CREATE.X r 2\r\n{}\r\nHPUB $JS.API.STREAM.CREATE.X r "
                     + forged.length() + " " + (forged.length() + 2) + "\r\n" + forged
@@ -254,7 +254,7 @@ class RoutesTest {
         try (var _ = here.subscribeLocal("fn.hidden", message -> hidden.incrementAndGet());
                 var _ = here.subscribeLocal("fn.both", message -> hidden.incrementAndGet());
                 var _ = here.subscribe("fn.both", message -> seen.incrementAndGet())) {
-            TestingNodes.awaitInterest(nodes.get(1), "A", "fn.both");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(1), "A", "fn.both");
             assertThat(there.hasInterest("fn.hidden")).isFalse();
             assertThat(there.publish("fn.both", null, NONE, NONE)).isTrue();
             there.flush();
@@ -272,8 +272,8 @@ class RoutesTest {
         byte[] payload = "m".getBytes(StandardCharsets.US_ASCII);
         try (RawClient client = nodes.get(1).connect("a")) {
             client.exchange("SUB _INBOX.pull 1\r\nSUB qd q 2\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "_INBOX.pull");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "qd");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "_INBOX.pull");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "qd");
             assertThat(stream.deliver("_INBOX.pull", "orders.1", "$JS.ACK.x", NONE, payload))
                     .isTrue();
             assertThat(stream.deliver("_INBOX.pull", "=", null, NONE, payload)).isTrue();
@@ -295,8 +295,8 @@ class RoutesTest {
                 var _ = client(1, "été").subscribe("named", message -> wrong.incrementAndGet());
                 var _ = client(1, "%C3%A9t%C3%A9%20%E4%BC%81%E4%B8%9A")
                         .subscribe("named", message -> wrong.incrementAndGet())) {
-            TestingNodes.awaitInterest(nodes.get(0), "été 企业", "named");
-            TestingNodes.awaitInterest(nodes.get(0), "%C3%A9t%C3%A9%20%E4%BC%81%E4%B8%9A", "named");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "été 企业", "named");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "%C3%A9t%C3%A9%20%E4%BC%81%E4%B8%9A", "named");
             from.publish("named", null, NONE, NONE);
             from.flush();
             TestingSide.await("the message", () -> right.get() == 1);
@@ -316,7 +316,7 @@ class RoutesTest {
                 RawClient client = nodes.get(1).connect("a")) {
             victim.exchange("SUB victim 1\r\n");
             client.exchange("SUB bait.> 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(0), "A", "bait.x");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "bait.x");
             String line = " 0\r\n\r\nRMSG B victim";
             assertThat(stream.publish("bait.x" + line, null, NONE, NONE)).isFalse();
             assertThat(stream.publish("bait.x", "r" + line, NONE, NONE)).isFalse();
@@ -352,26 +352,26 @@ class RoutesTest {
                 return true;
             });
         }
-        TestingNodes.awaitNoInterest(nodes.get(2), "A", "churn.1");
+        TestingEmbeddedNodes.awaitNoInterest(nodes.get(2), "A", "churn.1");
     }
 
     @Test
     void interestOutlivesAnAccountThatIsMadeAnew() throws Exception {
         try (RawClient client = nodes.get(1).connect("b")) {
             client.exchange("SUB anew 1\r\n");
-            TestingNodes.awaitInterest(nodes.get(2), "B", "anew");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(2), "B", "anew");
             nodes.get(2).broker().accounts().remove("B");
             nodes.get(2).broker().accounts().getOrCreate("B");
-            TestingNodes.awaitInterest(nodes.get(2), "B", "anew");
+            TestingEmbeddedNodes.awaitInterest(nodes.get(2), "B", "anew");
         }
-        TestingNodes.awaitNoInterest(nodes.get(2), "B", "anew");
+        TestingEmbeddedNodes.awaitNoInterest(nodes.get(2), "B", "anew");
     }
 
     private static int count(String text, String what) {
         return text.split(what, -1).length - 1;
     }
 
-    private static List<Integer> weights(TestingNodes.Node node, String pattern) {
+    private static List<Integer> weights(TestingEmbeddedNodes.Node node, String pattern) {
         return node.broker().routes(true).stream()
                 .flatMap(route -> route.interest().stream())
                 .filter(one -> one.pattern().equals(pattern) && one.queue() != null)
@@ -380,7 +380,7 @@ class RoutesTest {
                 .toList();
     }
 
-    private static long plain(TestingNodes.Node node, String pattern) {
+    private static long plain(TestingEmbeddedNodes.Node node, String pattern) {
         return node.broker().routes(true).stream()
                 .flatMap(route -> route.interest().stream())
                 .filter(one -> one.pattern().equals(pattern))

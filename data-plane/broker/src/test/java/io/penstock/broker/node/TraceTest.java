@@ -84,7 +84,7 @@ class TraceTest {
     @Test
     void tracesWhatCrossesARoute() throws Exception {
         ConcurrentLinkedQueue<String> others = new ConcurrentLinkedQueue<>();
-        try (TestingNodes nodes = TestingNodes.start(2)) {
+        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(2)) {
             Broker here = nodes.get(0).broker();
             Broker there = nodes.get(1).broker();
             here.reload(here.options().toBuilder().trace(clients()).build());
@@ -94,8 +94,8 @@ class TraceTest {
             try (RawClient receiver = nodes.get(1).connect("a");
                     RawClient publisher = nodes.get(0).connect("a")) {
                 receiver.exchange("SUB trace.* q 1\r\nSUB trace.b 2\r\n");
-                TestingNodes.awaitInterest(nodes.get(0), "A", "trace.a");
-                TestingNodes.awaitInterest(nodes.get(0), "A", "trace.b");
+                TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "trace.a");
+                TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "trace.b");
                 TestingSide.await("both lines", () -> crossed(lines).size() == 2);
                 publisher.exchange(
                         "HPUB trace.a 18 20\r\nNATS/1.0\r\nA: b\r\n\r\nhi\r\nPUB trace.b x.y 5\r\nhello\r\n");

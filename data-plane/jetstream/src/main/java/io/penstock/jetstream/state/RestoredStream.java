@@ -49,11 +49,14 @@ public final class RestoredStream {
      */
     public void keepUnclaimed() {
         StreamConfig config = scratch.config();
-        keepsUnclaimed = config.retention() == RetentionPolicy.INTEREST && config.metadata().containsKey(RESTORED_FROM);
+        keepsUnclaimed = config.retention() == RetentionPolicy.INTEREST
+                && config.metadata().containsKey(RESTORED_FROM);
     }
 
     private boolean isNeeded(long sequence, String subject) {
-        return scratch.consumerTable().byFilter().anyMatching(subject, consumer -> consumer.needs(sequence) && Retention.retains(consumer));
+        return scratch.consumerTable()
+                .byFilter()
+                .anyMatching(subject, consumer -> consumer.needs(sequence) && Retention.retains(consumer));
     }
 
     /**

@@ -65,7 +65,8 @@ class RestoredInterestTest {
         stream.begin(1).write();
         stream = StreamMachine.recover(1, "A", stream.store(), null);
 
-        assertThat(apply(consumer("own", EXPLICIT + ",'filter_subject':'s.2'").deferred())).containsExactly(1L, 2L, 3L, 5L);
+        assertThat(apply(consumer("own", EXPLICIT + ",'filter_subject':'s.2'").deferred()))
+                .containsExactly(1L, 2L, 3L, 5L);
         assertThat(apply(deleteConsumer("own"))).containsExactly(1L, 2L, 3L, 5L);
     }
 

@@ -150,7 +150,8 @@ public final class BackupRequests {
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
         // On older nodes, only a consumer can keep a message in an interest stream.
-        boolean needsAll = config.retention() == RetentionPolicy.INTEREST && !group.supports(ClusterFeature.UNCLAIMED_MESSAGES);
+        boolean needsAll =
+                config.retention() == RetentionPolicy.INTEREST && !group.supports(ClusterFeature.UNCLAIMED_MESSAGES);
         RestoredReaders readers = needsAll ? RestoredReaders.ALL : RestoredReaders.of(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Starts nodes on ports that the service already has in its configuration. */
-final class TestingNodes {
-    private TestingNodes() {}
+final class TestingNodeLauncher {
+    private TestingNodeLauncher() {}
 
     /** Starts a node and waits until it is ready. */
     static ServerProcess start(Path executable, int port, Path folder, String configuration) throws IOException {

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Writes the reports of one boot of a node. Times are real times. */
-public final class TestingNode {
+public final class TestingUsageReporter {
     private final String boot = Ids.next("boot");
     private final Instant started;
     private long seq;
 
-    public TestingNode(Instant started) {
+    public TestingUsageReporter(Instant started) {
         this.started = started;
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Nodes in this process that meet over real sockets. Users {@code a} and {@code b} belong to accounts A and B. */
-final class TestingNodes implements AutoCloseable {
+final class TestingEmbeddedNodes implements AutoCloseable {
     private static final AtomicInteger IDS = new AtomicInteger();
 
     private final List<Node> nodes = new ArrayList<>();
@@ -50,13 +50,13 @@ final class TestingNodes implements AutoCloseable {
     }
 
     /** So many nodes, each of which knows the first alone; returns when all know all. */
-    static TestingNodes start(int count) throws Exception {
+    static TestingEmbeddedNodes start(int count) throws Exception {
         return start(count, UnaryOperator.identity(), node -> {});
     }
 
-    static TestingNodes start(int count, UnaryOperator<ClusterOptions.Builder> cluster, Consumer<Broker> setUp)
+    static TestingEmbeddedNodes start(int count, UnaryOperator<ClusterOptions.Builder> cluster, Consumer<Broker> setUp)
             throws Exception {
-        TestingNodes nodes = new TestingNodes();
+        TestingEmbeddedNodes nodes = new TestingEmbeddedNodes();
         for (int i = 0; i < count; i++) {
             List<RouteAddress> routes =
                     i == 0 ? List.of() : List.of(nodes.get(0).routeAddress());

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /** Our node or nats-server. Adds the ports file, monitoring pages and a raw client to {@link ServerProcess}. */
-final class TestingNode implements AutoCloseable {
+final class TestingNodeProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
@@ -37,20 +37,21 @@ final class TestingNode implements AutoCloseable {
     private final ServerProcess process;
     private boolean paused;
 
-    private TestingNode(Path directory, ServerProcess process) {
+    private TestingNodeProcess(Path directory, ServerProcess process) {
         this.directory = directory;
         this.process = process;
     }
 
     /** Starts ours; the ports file goes into the directory. */
-    static TestingNode start(Path directory, String... flags) throws IOException {
+    static TestingNodeProcess start(Path directory, String... flags) throws IOException {
         return start(Programs.broker(), directory, flags);
     }
 
-    static TestingNode start(Path executable, Path directory, String... flags) throws IOException {
+    static TestingNodeProcess start(Path executable, Path directory, String... flags) throws IOException {
         List<String> all = new ArrayList<>(List.of(flags));
         all.addAll(List.of("--ports_file_dir", directory.toString()));
-        return new TestingNode(directory, ServerProcess.launch(executable, directory, all.toArray(String[]::new)));
+        return new TestingNodeProcess(
+                directory, ServerProcess.launch(executable, directory, all.toArray(String[]::new)));
     }
 
     /** Runs ours to its end. */
@@ -86,14 +87,14 @@ final class TestingNode implements AutoCloseable {
     }
 
     /** See {@link ServerProcess#allowError}. */
-    TestingNode allowError(String text) {
+    TestingNodeProcess allowError(String text) {
         process.allowError(text);
         return this;
     }
 
     /** Waits until the node has joined its cluster and is healthy, as a readiness probe and an operator see it. */
     void awaitReady() {
-        TestingClient.eventually().atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
+        TestingClient.eventually().atMost(TestingProcessCluster.PATIENCE).untilAsserted(() -> {
             for (String page : List.of("healthz?joined=1", "healthz")) {
                 HttpResponse<String> health = get(page);
                 assertThat(health.statusCode())

@@ -37,7 +37,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** A node with one account in the test's own thread and virtual time, that can crash and come back. */
-final class TestingNode {
+final class TestingSimNode {
     static final JetStreamLimits UNLIMITED = new JetStreamLimits(-1, -1, -1, -1, -1, -1, -1, false, Map.of());
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -106,7 +106,7 @@ final class TestingNode {
     long cacheBytes = 16 << 20;
 
     /** Before {@link #start}: gives the node an archive, and real file stores with small segments. */
-    TestingNode withArchive() {
+    TestingSimNode withArchive() {
         objects = new TestingObjects();
         disk = new TestingDisk();
         return this;
@@ -129,7 +129,7 @@ final class TestingNode {
         }
     }
 
-    TestingNode start() {
+    TestingSimNode start() {
         directories.clear();
         if (objects != null) {
             options = options.toBuilder()

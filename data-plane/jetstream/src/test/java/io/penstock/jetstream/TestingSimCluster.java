@@ -8,7 +8,7 @@ import io.penstock.consensus.Checkpointed;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
-import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -50,7 +50,7 @@ import java.util.function.BiConsumer;
  * Three nodes of three loops, with two replicated groups and two solo logs for each, one account and clients, in one thread and
  * virtual time, from a seed.
  */
-final class TestingNodes {
+final class TestingSimCluster {
     static final String GROUP = "S-R3F-1";
     static final String OTHER = "S-R3F-2";
     static final long SECOND = 1_000_000_000L;
@@ -82,7 +82,7 @@ final class TestingNodes {
             loops = new TestingLoops(cluster.loop(name), cluster.seed());
             hosts = loops.hosts(options, name.hashCode(), true);
             for (GroupHost host : hosts.all()) {
-                views.add(new TestingView(TestingNodes.this, name, host));
+                views.add(new TestingView(TestingSimCluster.this, name, host));
                 host.join(views.getLast());
             }
             hosts.catalog((call, tokens) -> false);
@@ -96,7 +96,7 @@ final class TestingNodes {
             engine = groups.getFirst().engine;
             log = groups.getFirst().log;
             hosts.serve();
-            hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
+            hosts.enable("A", router.client(name), TestingSimNode.UNLIMITED);
             groups.forEach(group -> group.engine.start());
         }
 
@@ -284,11 +284,11 @@ final class TestingNodes {
 
     private final String region;
 
-    TestingNodes(long seed) {
+    TestingSimCluster(long seed) {
         this(seed, "");
     }
 
-    TestingNodes(long seed, String region) {
+    TestingSimCluster(long seed, String region) {
         this.region = region;
         cluster = new TestingCluster(seed, "n1", "n2", "n3");
         cluster.nodes().forEach(name -> disks.put(name, new TestingDisk()));
@@ -421,7 +421,7 @@ final class TestingNodes {
                     true);
             JetStreamOptions options =
                     JetStreamOptions.builder(Path.of("unused"), "n1").build();
-            StreamConfigRules rules = new StreamConfigRules(options, TestingNode.UNLIMITED, false);
+            StreamConfigRules rules = new StreamConfigRules(options, TestingSimNode.UNLIMITED, false);
             assign(name, rules.check(config), GROUP, "");
         } catch (InvalidJsonException e) {
             throw new IllegalArgumentException(e);
@@ -514,7 +514,7 @@ final class TestingNodes {
     }
 
     void send(String subject, String reply, String payload, String... headers) {
-        client.publish(subject, reply, TestingNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
+        client.publish(subject, reply, TestingSimNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sends and answers the first reply, or null when none comes in time. */
@@ -535,8 +535,8 @@ final class TestingNodes {
         String inbox = "_INBOX." + ++inboxes;
         List<Message> answers = new ArrayList<>();
         var subscription = local.subscribe(inbox, m -> answers.add(Message.of(m)));
-        boolean heard =
-                local.publish(subject, inbox, TestingNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
+        boolean heard = local.publish(
+                subject, inbox, TestingSimNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
         long end = cluster.now() + nanos;
         while (heard && answers.isEmpty() && cluster.now() < end) {
             cluster.run(SECOND / 1000);
@@ -546,7 +546,7 @@ final class TestingNodes {
     }
 
     JsonNode api(String subject, String body) {
-        return TestingNode.json(request(5 * SECOND, "$JS.API." + subject, body));
+        return TestingSimNode.json(request(5 * SECOND, "$JS.API." + subject, body));
     }
 
     /** Publishes until it is acknowledged; with the same message id each time. */
@@ -554,7 +554,7 @@ final class TestingNodes {
         for (int i = 0; i < 100; i++) {
             Message ack = request(SECOND, subject, payload, "Nats-Msg-Id", id);
             if (ack != null && !ack.payload().isEmpty()) {
-                return TestingNode.json(ack);
+                return TestingSimNode.json(ack);
             }
         }
         throw new AssertionError("never acknowledged: " + payload + "; seed " + cluster.seed());

@@ -41,7 +41,7 @@ import org.awaitility.core.ThrowingRunnable;
  * own, and the real command-line client. A test waits for readiness and then sends each command once; only
  * {@link #duringFault} repeats commands. Methods named {@code await…} poll by reading.
  */
-final class TestingNodes implements AutoCloseable {
+final class TestingProcessCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /** How long a command that is sent once waits for its answer. */
@@ -58,7 +58,7 @@ final class TestingNodes implements AutoCloseable {
     private final Path directory;
     private final List<Integer> clients;
     private final List<Integer> routes;
-    private final TestingNode[] nodes;
+    private final TestingNodeProcess[] nodes;
     private final TestingIdentities identities;
     private final TestingPem tls;
 
@@ -91,14 +91,14 @@ final class TestingNodes implements AutoCloseable {
      * @param identities null for accounts in the file: {@code a} for everybody, {@code b} and {@code sys} with their names for passwords
      * @param tls null for none
      */
-    TestingNodes(Path directory, int count, TestingIdentities identities, TestingPem tls) {
+    TestingProcessCluster(Path directory, int count, TestingIdentities identities, TestingPem tls) {
         this.directory = directory;
         this.identities = identities;
         this.tls = tls;
         List<Integer> ports = FreePorts.take(2 * count);
         clients = ports.subList(0, count);
         routes = ports.subList(count, 2 * count);
-        nodes = new TestingNode[count];
+        nodes = new TestingNodeProcess[count];
         founders = count;
     }
 
@@ -152,10 +152,10 @@ final class TestingNodes implements AutoCloseable {
 
     /** Waits until every running node is ready. */
     void awaitReady() {
-        running().forEach(TestingNode::awaitReady);
+        running().forEach(TestingNodeProcess::awaitReady);
     }
 
-    private List<TestingNode> running() {
+    private List<TestingNodeProcess> running() {
         return Stream.of(nodes).filter(node -> node != null && node.isAlive()).toList();
     }
 
@@ -202,14 +202,14 @@ final class TestingNodes implements AutoCloseable {
                         accounts + settings,
                         clustered ? cluster : ""));
         if (nodes[node] == null) {
-            nodes[node] =
-                    TestingNode.start(launchers.getOrDefault(node, Programs.broker()), home, "-c", file.toString());
+            nodes[node] = TestingNodeProcess.start(
+                    launchers.getOrDefault(node, Programs.broker()), home, "-c", file.toString());
         } else {
             nodes[node].launch();
         }
     }
 
-    TestingNode node(int node) {
+    TestingNodeProcess node(int node) {
         return nodes[node];
     }
 
@@ -249,7 +249,7 @@ final class TestingNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        TestingNode.closeAll(Arrays.asList(nodes));
+        TestingNodeProcess.closeAll(Arrays.asList(nodes));
     }
 
     // --- the client -----------------------------------------------------------------------------------------------
@@ -277,7 +277,7 @@ final class TestingNodes implements AutoCloseable {
 
     private boolean hasFault() throws IOException, InterruptedException {
         boolean found = Stream.of(nodes).anyMatch(node -> node != null && node.isDown());
-        for (TestingNode node : running()) {
+        for (TestingNodeProcess node : running()) {
             found = found || node.get("healthz").statusCode() != 200;
         }
         return found;
@@ -483,7 +483,7 @@ final class TestingNodes implements AutoCloseable {
 
     /** Publishes a message that must be acknowledged, and returns its sequence. */
     long assertAcknowledged(String what, int node, String subject, String payload) {
-        return send(what, () -> offer(node, subject, payload, timeout()), TestingNodes::isAcknowledgement)
+        return send(what, () -> offer(node, subject, payload, timeout()), TestingProcessCluster::isAcknowledgement)
                 .get("seq")
                 .asLong();
     }
