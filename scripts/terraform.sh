@@ -15,9 +15,9 @@ EOF
 
 build_provider() {
   need_go
-  newer "$PROVIDER_DIR/terraform-provider-penstock" terraform || return 0
+  newer "$PROVIDER_DIR/terraform-provider-penstock" terraform pom.xml || return 0
   say "Building the Terraform provider …"
-  (cd "$ROOT/terraform" && "$GO" build -o "$PROVIDER_DIR/terraform-provider-penstock" .) >&2 || die "the provider could not be built (see above)"
+  (cd "$ROOT/terraform" && "$GO" build -ldflags "-X main.version=$(pom_value version)" -o "$PROVIDER_DIR/terraform-provider-penstock" .) >&2 || die "the provider could not be built (see above)"
 }
 
 # A CLI configuration that points to the built provider and to nothing else.

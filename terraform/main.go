@@ -4,6 +4,7 @@ package main
 import (
 	"context"
 	"flag"
+	"fmt"
 	"log"
 	"os"
 	"runtime/debug"
@@ -14,7 +15,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/provider"
 )
 
-// Set by the release build.
+// Set by ./penstock when it builds the provider.
 var version = "dev"
 
 // Garbage is collected when the heap has grown by so many percent: the process lives for seconds and is small, so time counts more.
@@ -22,7 +23,12 @@ const garbagePercent = 400
 
 func main() {
 	address := flag.String("debug", "", "serve for a debugger, under this full source address (host/penstock/penstock)")
+	showVersion := flag.Bool("version", false, "print the version and exit")
 	flag.Parse()
+	if *showVersion {
+		fmt.Println(version)
+		return
+	}
 	quietLogs()
 	debug.SetGCPercent(garbagePercent)
 	options := providerserver.ServeOpts{Address: "localhost/penstock/penstock"}

@@ -46,9 +46,6 @@ pg_restore to pack; without it they come from Debian's postgresql-client-18, or 
 TEXT
 }
 
-# Prints the first value of an element of the root pom.
-pom_value() { sed -n "/<$1>/{s|.*<$1>\(.*\)</$1>.*|\1|p;q;}" "$ROOT/pom.xml"; }
-
 build_packager() {
   # The checked build of ./penstock test deletes class files.
   [ -e "$PACKAGER/classes/io/penstock/packager/Main.class" ] || rm -f "$PACKAGER/.stamp"

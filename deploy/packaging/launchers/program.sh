@@ -18,7 +18,14 @@ case ${self##*/} in
     PENSTOCK_JAVA_OPTS="-Xmx96m ${PENSTOCK_JAVA_OPTS-}"
     set -- -jar "$lib/connectors/penstock-connectors.jar" "$@"
     ;;
-  *) set -- -Djava.util.logging.manager=org.jboss.logmanager.LogManager -jar "$lib/${self##*/}/quarkus-run.jar" "$@" ;;
+  *)
+    if [ "${1-}" = --version ]; then
+      read -r version <"$lib/../VERSION"
+      echo "$version"
+      exit
+    fi
+    set -- -Djava.util.logging.manager=org.jboss.logmanager.LogManager -jar "$lib/${self##*/}/quarkus-run.jar" "$@"
+    ;;
 esac
 
 # The C library keeps freed memory in up to eight arenas a core.

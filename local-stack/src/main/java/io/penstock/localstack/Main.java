@@ -26,6 +26,9 @@ public final class Main {
 
     public static void main(String[] args) {
         CommandLine commands = new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true);
+        String version = Main.class.getPackage().getImplementationVersion();
+        commands.getCommandSpec().version(version);
+        commands.getSubcommands().values().forEach(sub -> sub.getCommandSpec().version(version));
         commands.setExecutionExceptionHandler((failure, line, parsed) -> {
             if (failure instanceof StackException known) {
                 System.err.println("penstock: " + known.getMessage());

@@ -29,6 +29,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code ./penstock move-in}. */
 @Command(
         name = "move-in",
+        mixinStandardHelpOptions = true,
         sortOptions = false,
         abbreviateSynopsis = true,
         usageHelpWidth = 120,
@@ -113,17 +114,12 @@ public final class Main implements Callable<Integer> {
             description = "How long to wait for the link. Default: 15m.")
     private Duration linkTimeout;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this text.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it.
-    private boolean help;
-
     public static void main(String[] args) {
         // Bouncy Castle's native library is slow to load, and one signature does not need it.
         System.setProperty("org.bouncycastle.native.cpu_variant", "java");
-        System.exit(commandLine().execute(args));
+        CommandLine line = commandLine();
+        line.getCommandSpec().version(Main.class.getPackage().getImplementationVersion());
+        System.exit(line.execute(args));
     }
 
     static CommandLine commandLine() {

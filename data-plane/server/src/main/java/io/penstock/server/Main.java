@@ -51,6 +51,7 @@ public final class Main {
         try {
             switch (flags.request()) {
                 case VERSION -> OUT.println(COMMAND + ": v" + ServerIdentity.PROTOCOL_VERSION);
+                case PRODUCT_VERSION -> OUT.println(Product.version());
                 case HELP -> OUT.println(Usage.TEXT);
                 case TLS_HELP -> OUT.println(Usage.TLS_TEXT);
                 case SIGNAL -> SignalCommand.send(flags.signal());

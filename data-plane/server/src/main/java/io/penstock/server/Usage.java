@@ -62,7 +62,8 @@ final class Usage {
 
             Common
                 -h, --help                       this text
-                -v, --version                    version
+                -v, --version                    the nats-server version that clients are told
+                --penstock_version               Penstock's version
                 --help_tls                       more on TLS
 
             Flags are written with one dash or two; a value follows a space or '='.

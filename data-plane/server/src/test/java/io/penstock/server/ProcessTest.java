@@ -230,6 +230,8 @@ class ProcessTest {
         assertThat(good.errors()).startsWith("nats-server: configuration file " + file + " is valid (sha256:");
 
         assertThat(TestingNodeProcess.run(directory, "-v")).isEqualTo(new Outcome(0, "nats-server: v2.15.3\n", ""));
+        assertThat(TestingNodeProcess.run(directory, "--penstock_version"))
+                .isEqualTo(new Outcome(0, Product.version() + "\n", ""));
         assertThat(TestingNodeProcess.run(directory, "-nonsense").code()).isEqualTo(2);
     }
 

@@ -9,11 +9,13 @@ import io.penstock.admin.kubernetes.ZoneCommand;
 import io.penstock.admin.realm.RealmCommand;
 import io.penstock.admin.support.Commands;
 import io.penstock.admin.trust.TrustCommand;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The entry point of {@code penstock-admin}. */
 @Command(
         name = "penstock-admin",
+        mixinStandardHelpOptions = true,
         description = "Operates a Penstock installation.",
         subcommands = {
             BackupCommand.class,
@@ -29,6 +31,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(Commands.of(new Main()).execute(args));
+        CommandLine line = Commands.of(new Main());
+        String version = Main.class.getPackage().getImplementationVersion();
+        line.getCommandSpec().version(version);
+        line.getSubcommands().values().forEach(sub -> sub.getCommandSpec().version(version));
+        System.exit(line.execute(args));
     }
 }

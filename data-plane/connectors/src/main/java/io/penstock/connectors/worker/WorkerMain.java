@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 public final class WorkerMain {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerMain.class);
     private static final int BAD_USAGE = 2;
+    private static final String VERSION = WorkerMain.class.getPackage().getImplementationVersion();
     private static final String USAGE = """
-            Runs tenants' connectors. It takes no arguments, and needs these environment variables:
+            Runs tenants' connectors. It takes only --help and --version, and needs these environment variables:
               PENSTOCK_CONTROL_PLANE_URL, PENSTOCK_ACCOUNT_SERVICE_URL, PENSTOCK_BROKER_URLS,
               PENSTOCK_CONNECTORS_HEARTBEAT_SECRET, PENSTOCK_CONNECTORS_GRANT_SECRET
             See docs/operations/connectors.md for all settings.""";
@@ -25,6 +26,10 @@ public final class WorkerMain {
     private WorkerMain() {}
 
     public static void main(String[] args) {
+        if (List.of(args).equals(List.of("--version"))) {
+            System.out.println(VERSION);
+            return;
+        }
         if (args.length > 0) {
             System.out.println(USAGE);
             System.exit(List.of("-h", "--help").contains(args[0]) ? 0 : BAD_USAGE);
@@ -39,6 +44,7 @@ public final class WorkerMain {
     }
 
     private static void run(Settings settings) throws IOException {
+        LOG.info("penstock-connectors {}", VERSION);
         String id = "worker-" + UUID.randomUUID();
         Metrics metrics = new Metrics(settings.maxRunners());
         Worker worker = new Worker(

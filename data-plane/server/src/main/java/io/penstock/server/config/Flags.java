@@ -76,6 +76,7 @@ public final class Flags {
                 "t",
                 "syslog s",
                 "version v",
+                "penstock_version",
                 "no_advertise",
                 "help_tls",
                 "tls",
@@ -187,6 +188,7 @@ public final class Flags {
     public enum Request {
         SERVE,
         VERSION,
+        PRODUCT_VERSION,
         HELP,
         TLS_HELP,
         SIGNAL,
@@ -197,6 +199,9 @@ public final class Flags {
     public Request request() throws ConfigException {
         if (isOn("version")) {
             return Request.VERSION;
+        }
+        if (isOn("penstock_version")) {
+            return Request.PRODUCT_VERSION;
         }
         if (isOn("help")) {
             return Request.HELP;
