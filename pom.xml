@@ -108,6 +108,7 @@
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <errorprone.version>2.52.0</errorprone.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <exec-plugin.version>3.6.2</exec-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <plexus-errorprone.version>2.15.0</plexus-errorprone.version>
@@ -297,6 +298,29 @@
               </manifest>
             </archive>
           </configuration>
+        </plugin>
+        <!-- For the public libraries, whose profile `javadoc` turns it on. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${javadoc-plugin.version}</version>
+          <configuration>
+            <!-- missing: a name that says it all needs no comment. -->
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <quiet>true</quiet>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <bottom>Penstock ${project.version}, Apache-2.0</bottom>
+            <additionalOptions>--no-fonts</additionalOptions>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <!-- For `./penstock outdated`. -->
         <plugin>

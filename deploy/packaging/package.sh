@@ -7,7 +7,7 @@ RELEASE=$ROOT/target/release
 # Holds the staged files, and what a later run can use again: the runtime, Keycloak and compressed layers.
 STAGE=$ROOT/target/package
 TREE=$STAGE/tree
-PARTS="archive broker images provider chart bom"
+PARTS="archive broker images provider chart bom javadoc"
 
 # shellcheck source=/dev/null
 {
@@ -36,6 +36,7 @@ Usage: ./penstock package [OPTIONS] [PART ...]      into target/release, with SH
   provider   the Terraform provider in the layout of a mirror
   chart      the Helm chart
   bom        the bill of materials, in CycloneDX JSON
+  javadoc    the Javadoc of the libraries claims and protocol
 
   --base IMAGE        base of the images: a name in a registry, or tar://FILE from "docker save". It needs glibc and
                       /bin/sh. Default: scratch, with the C library and a shell of this machine
@@ -123,6 +124,11 @@ package_provider() {
 package_chart() {
   command -v helm >/dev/null || conda_tool kubernetes-helm=4
   step "Packing the chart" helm package "$ROOT/deploy/helm/penstock" --version "$VERSION" --app-version "$VERSION" --destination "$RELEASE"
+}
+
+package_javadoc() {
+  step "Building the Javadoc" mvn_run -Dquick -DskipTests -Pjavadoc -pl libraries/claims -am package
+  cp "$ROOT"/libraries/{claims,protocol}/target/penstock-*-"$VERSION"-javadoc.jar "$RELEASE"
 }
 
 write_checksums() {

@@ -6,10 +6,10 @@ import java.util.Arrays;
 /**
  * Text forms of nkeys.
  *
- * <pre>
+ * <pre>{@code
  * public key   prefix(1) key(32) crc16-le(2)             base32, 56 characters
  * seed         0x90|type>>5 (1)  type<<3 (1) seed(32) crc16-le(2)   base32, 58 characters
- * </pre>
+ * }</pre>
  */
 public final class NKeys {
     /** Length of the text of a public key. */

@@ -56,7 +56,7 @@ public final class JetStreamJson {
     }
 
     /**
-     * Reads a request body. A record is read as nats-server reads it, see {@link RequestReader}.
+     * Reads a request body. A record is read as nats-server reads it, by {@code RequestReader}.
      *
      * @param strict whether a field nobody knows is an error
      */
