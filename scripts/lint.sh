@@ -50,6 +50,8 @@ suite_console-lint() { (cd "$ROOT/web-console" && npm run api:check && npm run t
 suite_lint() {
   install_console_packages
   (cd "$ROOT" && files_to_lint '*.sh' | xargs -r -d '\n' shellcheck -x) || die "shellcheck found faults"
+  install_actionlint
+  (cd "$ROOT" && "$TOOL_BIN/actionlint" .github/workflows/*.yml) || die "actionlint found faults"
   run_prettier --check || die "not formatted: run ./penstock fmt"
   # The console's own files are linted by console-lint.
   (cd "$ROOT/tests" && files_to_lint 'tests/e2e/*.ts' 'tests/e2e/applications/*.mjs' | sed 's|^tests/||' |
@@ -58,5 +60,5 @@ suite_lint() {
   (cd "$ROOT/tests/e2e" && ../../web-console/node_modules/typescript-native/bin/tsc -p .) || die "tsc found faults in the journeys"
   provider_gates
   lint_examples
-  say "Shell files, TypeScript files, the provider and the examples pass."
+  say "Shell files, the workflow, TypeScript files, the provider and the examples pass."
 }

@@ -99,7 +99,8 @@ outdated_tools() {
   need_maven
   "$GO" list -m -u -f '{{with .Update}}{{.Path}} {{$.Version}} -> {{.Version}}{{end}}' \
     "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION" "github.com/nats-io/natscli@$NATS_CLI_VERSION" \
-    "github.com/nats-io/nsc/v2@$NSC_VERSION" "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" "honnef.co/go/tools@$STATICCHECK_VERSION" || return 1
+    "github.com/nats-io/nsc/v2@$NSC_VERSION" "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" "honnef.co/go/tools@$STATICCHECK_VERSION" \
+    "github.com/rhysd/actionlint@$ACTIONLINT_VERSION" || return 1
   newer_artifacts <<<"org.apache.maven apache-maven $MAVEN_VERSION" || return 1
   echo "JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") goes into the packages; compare it with its vendor's newest."
 }

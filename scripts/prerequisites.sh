@@ -331,7 +331,8 @@ prepare_suites() {
       connectors | shots) install_kafka ;;
       e2e) install_kafka; install_nsc ;;
       services) install_stripe_mock ;;
-      lint | provider) install_staticcheck ;;
+      lint) install_staticcheck; install_actionlint ;;
+      provider) install_staticcheck ;;
       terraform)
         install_staticcheck
         install_old_terraform

@@ -5,6 +5,7 @@ NATS_CLI_VERSION=v0.5.0
 NSC_VERSION=v2.15.0
 STRIPE_MOCK_VERSION=v0.203.0
 STATICCHECK_VERSION=v0.8.2
+ACTIONLINT_VERSION=v1.7.12
 TOOL_BIN=$TOOLS/bin
 
 need_go() { require go; GO=$(command -v go); }
@@ -101,6 +102,12 @@ install_staticcheck() {
   need_go
   "$TOOL_BIN/staticcheck" -version 2>/dev/null | grep -q "${STATICCHECK_VERSION#v}" && return 0
   GOBIN=$TOOL_BIN step "Installing staticcheck $STATICCHECK_VERSION" "$GO" install "honnef.co/go/tools/cmd/staticcheck@$STATICCHECK_VERSION"
+}
+
+install_actionlint() {
+  need_go
+  [[ $("$TOOL_BIN/actionlint" -version 2>/dev/null) != "$ACTIONLINT_VERSION"$'\n'* ]] || return 0
+  GOBIN=$TOOL_BIN step "Installing actionlint $ACTIONLINT_VERSION" "$GO" install "github.com/rhysd/actionlint/cmd/actionlint@$ACTIONLINT_VERSION"
 }
 
 install_tools() {
