@@ -10,7 +10,7 @@ TOOL_MODULES=data-plane/benchmarks,data-plane/chaos,data-plane/move-in
 WITHOUT_TOOLS="!${TOOL_MODULES//,/,!}"
 
 prepare_build() {
-  need_space
+  need_space "$UP_MIB"
   require java maven node
   need_maven
   build_console

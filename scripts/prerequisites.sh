@@ -318,7 +318,7 @@ runnable_suites() {
 prepare_suites() {
   local suite tools=''
   for suite in "$@"; do tools+=" $(suite_tools "$suite" | tr '\n' ' ')"; done
-  need_space
+  need_space "$TEST_MIB"
   # shellcheck disable=SC2086 # a list of tools
   require $tools
   [[ $tools != *" maven "* ]] || need_maven
