@@ -1,8 +1,23 @@
 # Sourced by ./penstock: measurements of whole processes against the reference server.
 . "$ROOT/scripts/tools.sh"
 
+list_benchmarks() {
+  cat <<'EOF'
+Usage: ./penstock bench NAME [ARGS]      NAME --help says what it measures, and has the options
+
+Measures whole processes, many of them beside a real nats-server. It needs a quiet machine.
+
+  throughput and latency   core js shapes cluster distance latency edge mqtt schemas connectors
+  size and isolation       scale sizes large-stream archive memory neighbours
+  starts and recovery      start recovery catch-up restarts
+  the services             tenants identities billing console terraform
+  the last release         release
+EOF
+}
+
 run_bench() {
-  if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
+  case ${1:-} in '' | -h | --help) list_benchmarks; return ;; esac
+  if [ "${1:-}" = terraform ]; then shift; bench_terraform "$@"; return; fi
   if [ "${1:-}" = release ]; then shift; bench_release "$@"; return; fi
   if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
@@ -11,15 +26,13 @@ run_bench() {
   if [ "${1:-}" = identities ]; then shift; bench_identities "$@"; return; fi
   if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; bench_connectors "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
-  install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
   need_java
   if newer "$jar" data-plane/benchmarks/src data-plane/benchmarks/pom.xml data-plane/testkit/src; then
     mvn_run -q -Dquick -DskipTests -pl data-plane/testkit,data-plane/benchmarks package
   fi
-  if [ $# -eq 0 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
-    exec "$JAVA_HOME/bin/java" -jar "$jar" --help
-  fi
+  case " $* " in *" -h "* | *" --help "*) exec "$JAVA_HOME/bin/java" -jar "$jar" "$@" ;; esac
+  install_go_tools
   if [ "$1" = sizes ]; then
     . "$ROOT/scripts/move-in.sh"
     build_move_in
@@ -36,7 +49,7 @@ run_bench() {
   # The optimising compiler would recompile the client during a measurement, on the cores that the brokers use.
   [ "$1" != latency ] || tier=1
   # Kafka is one of the default sides.
-  if [ "$1" = latency ] && [[ " $* " != *" -h "* && $* != *--help* ]] && [[ $* != *--side* || $* = *[Kk][Aa][Ff][Kk][Aa]* ]]; then
+  if [ "$1" = latency ] && [[ $* != *--side* || $* = *[Kk][Aa][Ff][Kk][Aa]* ]]; then
     install_kafka
     classes="$jar:$KAFKA_LIB/*"
     set -- "$@" --kafka "$KAFKA_LIB"
@@ -45,9 +58,11 @@ run_bench() {
     --ours "$SERVER_DIST/nats-server" --reference "${BENCH_REFERENCE:-$TOOL_BIN/nats-server}" --nats "$TOOL_BIN/nats"
 }
 
-# The main shapes, with the last release as the reference.
 bench_release() {
-  case ${1:-} in -h | --help) say "usage: ./penstock bench release [--scale FACTOR]"; return ;; esac
+  local usage="usage: ./penstock bench release [--scale FACTOR]
+
+The main cases of shapes and distance, with the last release in place of nats-server."
+  case ${1:-} in -h | --help) say "$usage"; return ;; esac
   . "$ROOT/tests/deploy/upgrade.sh"
   build_server
   build_release "$PREVIOUS_RELEASE" data-plane/server
@@ -58,9 +73,11 @@ bench_release() {
   (run_bench distance --release --only one,follower,eight,pipelined,large,mirror --warm-ups 2 --rounds 3 "$@")
 }
 
-# The monthly run and the usage intake of the packaged billing service. 10,000 accounts need about 4 GiB in /tmp.
 bench_billing() {
-  local accounts=10000 usage="usage: ./penstock bench billing [--accounts N], with N from 10 to 999999"
+  local accounts=10000 usage="usage: ./penstock bench billing [--accounts N], with N from 10 to 999999
+
+The monthly run and the usage intake of the packaged billing service, for N accounts (10000) and
+for a tenth of them. 10,000 accounts need about 4 GiB in the temporary folder."
   case $#:${1:-} in
     0:) ;;
     1:--accounts=*) accounts=${1#*=} ;;
@@ -74,8 +91,11 @@ bench_billing() {
     -Dmaven.test.redirectTestOutputToFile=false -Dbench.accounts="$accounts" surefire:test
 }
 
-# How long an apply of 500 streams and a plan over them take, on a stack of its own.
 bench_terraform() {
+  local usage="usage: ./penstock bench terraform
+
+Times an apply of 500 streams and a plan over them, on a stack of its own."
+  case ${1:-} in '') ;; -h | --help) say "$usage"; return ;; *) die "$usage" ;; esac
   . "$ROOT/scripts/suites.sh"
   need_go; install_terraform
   on_a_stack 1 measure_terraform
@@ -85,9 +105,11 @@ measure_terraform() {
   (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$TERRAFORM "$GO" test -run '^$' -bench . -benchtime 1x -timeout 30m ./acceptance)
 }
 
-# The console with large data, on a stack of its own or the one that PENSTOCK_E2E_HOME names.
 bench_console() {
-  local scale=1 only=. usage="usage: ./penstock bench console [--scale 0.01] [--only search|keys|tail|connections|streams]"
+  local scale=1 only=. usage="usage: ./penstock bench console [--scale 0.01] [--only search|keys|tail|connections|streams]
+
+Search, large lists and a live tail in a browser, on a stack of its own or on the one that
+PENSTOCK_E2E_HOME names."
   while [ $# -gt 0 ]; do
     case $1:${2:-} in
       --scale:?*) scale=$2; shift 2 ;;
@@ -102,9 +124,11 @@ bench_console() {
   (cd "$ROOT/tests/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
 }
 
-# A tenant's large stream while each node is stopped in turn. Needs about 25 GB in the temporary folder.
 bench_restarts() {
-  local scale=1 usage="usage: ./penstock bench restarts [--scale 0.1]"
+  local scale=1 usage="usage: ./penstock bench restarts [--scale 0.1]
+
+A tenant with 6 GiB publishes and consumes while each node in turn is stopped for 45 s.
+Needs about 25 GB in the temporary folder."
   case $#:${1:-} in
     0:) ;;
     1:--scale=*) scale=${1#*=} ;;
@@ -117,9 +141,11 @@ bench_restarts() {
   (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
 }
 
-# Logins by a tenant-held key and by auth callout while the services are stopped, on a stack of its own.
 bench_identities() {
-  local users=10000 usage="usage: ./penstock bench identities [--users N], with N from 10 to 99999"
+  local users=10000 usage="usage: ./penstock bench identities [--users N], with N from 10 to 99999
+
+N users (10000) log in by a tenant-held key and by auth callout while the services are stopped,
+on a stack of its own. Also measures a neighbour's waits."
   case $#:${1:-} in
     0:) ;;
     1:--users=*) users=${1#*=} ;;
@@ -134,10 +160,12 @@ bench_identities() {
   (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_USERS=$users npx playwright test -c bench identities.bench)
 }
 
-# One stack of three nodes, grown to each number of accounts in turn. A home that is named is kept, and a later run continues on it.
 bench_tenants() {
   local sizes=1000,10000 seconds=120 home=
-  local usage="usage: ./penstock bench tenants [--accounts 1000,10000] [--seconds 120] [--home DIR]"
+  local usage="usage: ./penstock bench tenants [--accounts 1000,10000] [--seconds 120] [--home DIR]
+
+The whole service on three nodes, grown to each number of accounts in turn; a tenth are active.
+The folder of --home is kept, and a later run continues on it."
   while [ $# -gt 0 ]; do
     case $1:${2:-} in
       --*=*:*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;

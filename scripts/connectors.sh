@@ -33,14 +33,24 @@ run_load() {
 }
 
 bench_connectors() {
-  read_load_options "usage: ./penstock bench connectors [--records 300000] [--rounds 5]" "$@"
+  read_load_options "usage: ./penstock bench connectors [--records 300000] [--rounds 5]
+
+Runs each Kafka connector and a plain copy loop in turn, in one JVM with 256 MiB of heap. The aim is
+0.8 of the loop's rate. The loops have the same windows, but no headers, saved positions or
+transactions. kafka_out is slower, since it pulls, commits and acknowledges each batch in turn.
+Needs 6 GiB in the temporary folder." "$@"
   # The testkit would run the node with assertions.
   export PENSTOCK_JAVA_OPTS="-da:io.penstock... ${PENSTOCK_JAVA_OPTS:-}"
   run_load ConnectorsBench "-Xmx256m -XX:MaxDirectMemorySize=64m -XX:+ExitOnOutOfMemoryError"
 }
 
 chaos_connectors() {
-  read_load_options "usage: ./penstock chaos connectors [--records 1000000] [--kills 20]" "$@"
+  read_load_options "usage: ./penstock chaos connectors [--records 1000000] [--kills 20]
+
+Runs all five types of connector on three workers and three nodes. Each round kills the active
+worker, a stream's leader or Kafka during a copy. kcat reads both topics at the end. RabbitMQ and
+the webhook get one message for every 50 Kafka records. The control plane is a fake that ends a
+killed worker's leases at once." "$@"
   require kcat rabbitmq
   # The nodes do not live long enough to gain from the optimising compiler.
   export PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${PENSTOCK_JAVA_OPTS:-}"

@@ -107,10 +107,11 @@ outdated_tools() {
 
 # Fails if a part could not be checked, but not because something is behind.
 run_outdated() {
-  local part failed=
+  local part failed='' usage="usage: ./penstock outdated [PART ...], where PART is one of: ${OUTDATED_PARTS[*]}"
+  case ${1:-} in -h | --help) echo "$usage" && return ;; esac
   [ $# -gt 0 ] || set -- "${OUTDATED_PARTS[@]}"
   for part; do
-    [[ " ${OUTDATED_PARTS[*]} " == *" $part "* ]] || die "usage: ./penstock outdated [PART ...], where PART is one of: ${OUTDATED_PARTS[*]}"
+    [[ " ${OUTDATED_PARTS[*]} " == *" $part "* ]] || die "$usage"
   done
   for part; do
     echo "$part"

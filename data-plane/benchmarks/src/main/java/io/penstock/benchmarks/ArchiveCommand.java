@@ -31,9 +31,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "archive",
         mixinStandardHelpOptions = true,
-        description = "An archived stream of 1 KiB messages on three nodes with 1 GiB of memory and max_file 2 GiB:"
-                + " rates beside a local stream, seeks, a neighbour's latency, restarts and a replaced node."
-                + " Needs the stream's size and 7 GiB in the temporary folder. Our server only.")
+        description = {
+            "An archived stream of 1 KiB messages on three nodes with 1 GiB of memory and max_file 2 GiB:"
+                    + " rates beside a local stream, seeks, a neighbour's latency, restarts and a replaced node. Our"
+                    + " server only.",
+            "A fake S3 server adds 30 ms to each request. It shares the nodes' cores and disk, so its"
+                    + " processor time is printed too.",
+            "Needs the stream's size (--mib) and 7 GiB in the temporary folder. With --rounds 2, 20 GiB"
+                    + " take 20 minutes on two cores."
+        })
 final class ArchiveCommand implements Callable<Integer> {
     private static final String STREAM = "S";
     private static final long DISK_MIB = 2048;

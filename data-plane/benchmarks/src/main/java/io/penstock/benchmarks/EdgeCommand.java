@@ -22,8 +22,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "edge",
         mixinStandardHelpOptions = true,
-        description = "Cases: throughput (nats bench over a leaf link), gateway (the same between two regions),"
-                + " idle (memory of 1,000 leaf links), standby (a failover mirror of 2 GiB, 70 ms away).")
+        description = {
+            "throughput, gateway: nats bench over a leaf link; the same between two regions.",
+            "idle: the memory of 1,000 leaf links.",
+            "standby: a failover mirror between two single nodes with a round trip of 70 ms, which share"
+                    + " the cores and the disk. Measures the age and cost of its state at 2,000 jobs a second with 0.2"
+                    + " and 2 GiB, the origin's peak rate, a planned promotion and 500 idle mirrors.",
+            "With --previous, standby makes the mirror with that release, upgrades the regions in both"
+                    + " orders under load, and promotes."
+        })
 final class EdgeCommand implements Callable<Integer> {
     /** @param upwards whether the edge publishes */
     private record Scenario(String name, boolean upwards, int size, int messages) {}

@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Three fresh nodes, one stream with three replicas, 1 KiB, open loop: from the intended send time to delivery.",
             "Each side has its defaults, so only ours syncs to disk before it acknowledges.",
+            "Kafka is installed into the cache, unless --side leaves it out.",
             "The warm phases follow the cold one directly. Raise --cold if a JVM is still compiling by then."
         })
 final class LatencyCommand implements Callable<Integer> {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "memory",
         mixinStandardHelpOptions = true,
         description = {
-            "Nodes that are given 512 MiB through PENSTOCK_MEMORY; their peak resident size is checked against it.",
+            "Nodes that are given 512 MiB through PENSTOCK_MEMORY; a case fails if their peak resident size passes it.",
             "subjects: 10 M in a file stream, read by key, and again after SIGKILL.",
             "memory-stream, memory-subjects, message-ids, pending, consumers, streams, subscriptions, output: each grows until it is refused, while another account publishes.",
             "idle-consumers: 1 M durable consumers on a larger node; heap for each, and the time to create one."

@@ -28,9 +28,14 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "mqtt",
         mixinStandardHelpOptions = true,
-        description =
-                "MQTT 3.1.1 at 128 B beside nats-server and Mosquitto: QoS 0 one to one (qos0) and QoS 1 from 100"
-                        + " clients (qos1). Then, for this broker alone, 10,000 persistent sessions whose node is killed (sessions).")
+        description = {
+            "One MQTT 3.1.1 client drives this broker, nats-server and Mosquitto at 128 B.",
+            "qos0: one to one. The aim is 1.2 times nats-server's rate.",
+            "qos1: from 100 clients. Mosquitto keeps messages in memory; the others sync before each" + " PUBACK.",
+            "sessions: this broker alone. Connects 10,000 persistent sessions to the node that leads them,"
+                    + " kills it, and resumes them on the other two, 500 at a time. The aims are 32 KiB a session, and"
+                    + " all resumed in 30 s. Needs a limit of 11,000 open files."
+        })
 final class MqttCommand implements Callable<Integer> {
     private static final String FSYNC = "sync_interval: always";
     private static final String LISTENER = "mqtt { listen: \"127.0.0.1:@MQTT_PORT@\" }\n";

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "One node. A quiet account's waits for a PubAck, before and while another account works.",
+            "The aim for its longest wait is 20 ms.",
             "Cases: list-subjects, last-per-subject, purge (1 M subjects each), cold-read (1 GiB), api-flood, api-flood-limited, consumers (10,000), publisher, publisher-limited. The limited cases run on our server only."
         })
 final class NeighboursCommand implements Callable<Integer> {

@@ -21,7 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recovery",
         mixinStandardHelpOptions = true,
-        description = "Measures the time until /healthz is ok after a kill, with many messages and no index.")
+        description = {
+            "The time until /healthz is ok after a kill, with many messages and no segment indexes.",
+            "ManySubjectsBench in the storage module times the much slower rebuild of a lost subject index."
+        })
 final class RecoveryCommand implements Callable<Integer> {
     private static final int IN_FLIGHT = 10_000;
     private static final long POLL_NANOS = 20_000_000;

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "One node. Cases: rates (1 KiB messages, bound against unbound), neighbour (a quiet bound stream beside costly schemas),",
-            "start (the start and an unbound stream's rate, against --baseline)."
+            "start (the start and an unbound stream's rate, against --baseline).",
+            "The aim is 0.7 of the rate without a schema, and 0.5 for JSON Schema."
         })
 final class SchemasCommand implements Callable<Integer> {
     private static final int MESSAGES = 300_000;

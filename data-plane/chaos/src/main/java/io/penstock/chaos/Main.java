@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
             MqttCommand.class,
             OperatorCommand.class
         },
-        description = "A cluster of three server processes under faults.")
+        description = "A cluster of three server processes under faults.",
+        footer = "%nAlso: connectors, which kills workers, nodes and Kafka under every connector.")
 public final class Main {
     private Main() {}
 
