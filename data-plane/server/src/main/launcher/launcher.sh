@@ -98,8 +98,8 @@ if clustered "$@"; then
     tuning="$tuning $trim_native -XX:-UseDynamicNumberOfCompilerThreads -Dpenstock.compilerNice=10"
     # At its own address, only the used pages of the start-up cache become resident.
     tuning="$tuning -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-    # Replication has much more hot code: C1 takes it after four calls, and C2 only what stays hot.
-    tiers="-XX:Tier0InvokeNotifyFreqLog=2 -XX:Tier2ProfileDelayFactor=1000"
+    # Replication has much more hot code: C1 takes it after four calls.
+    tiers="$tiers -XX:Tier0InvokeNotifyFreqLog=2"
 fi
 case "$PENSTOCK_JAVA_OPTS" in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= small_heap= ;;
