@@ -50,8 +50,9 @@ class MoveOrderTest {
     }
 
     private void publishUntil(BooleanSupplier done) {
+        int limit = sent + 10_000;
         while (!done.getAsBoolean()) {
-            assertThat(sent).isLessThan(10_000);
+            assertThat(sent).isLessThan(limit);
             publish();
         }
     }
@@ -225,6 +226,29 @@ class MoveOrderTest {
         moveUnderLoad(region, sourceLatenessMillis * SECOND / 1000);
         publishUntil(() -> !nodes.router.subscribes("n1", "s.x"));
         publishForASecond();
+        nodes.cluster.run(8 * SECOND);
+
+        assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);
+    }
+
+    @Test
+    void storesNothingTwiceWhenMorePublishesGoAheadThanItCanHash() {
+        withReply = false;
+        moveUnderLoad("", 7 * SECOND);
+        nodes.cluster.run(4 * SECOND);
+        for (int burst = 0; burst < 101; burst++) {
+            for (int i = 0; i < 1_000; i++) {
+                nodes.router
+                        .client("n2")
+                        .publish(
+                                "s.x",
+                                null,
+                                new byte[0],
+                                Integer.toString(++sent).getBytes(UTF_8));
+            }
+            nodes.cluster.run(SECOND / 100);
+        }
+        publishUntil(() -> !nodes.router.subscribes("n1", "s.x"));
         nodes.cluster.run(8 * SECOND);
 
         assertThat(nodes.stream("S").machine().store().state().lastSequence()).isEqualTo(sent);

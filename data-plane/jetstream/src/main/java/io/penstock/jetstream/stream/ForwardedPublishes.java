@@ -12,10 +12,12 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -74,8 +76,8 @@ public final class ForwardedPublishes {
     /** Completes when the hold ends. */
     private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
-    /** Whether a direct publish found {@link #balance} full. */
-    private boolean overflowed;
+    /** The marks of the direct publishes that found {@link #balance} full. */
+    private final Set<Integer> uncountedMarks = new HashSet<>();
 
     private boolean sourceCaughtUp;
 
@@ -122,7 +124,7 @@ public final class ForwardedPublishes {
     }
 
     private void log(Step step, long hash) {
-        if (overflowed) {
+        if (!uncountedMarks.isEmpty()) {
             return;
         }
         if (!logged || (step != Step.OVERTAKEN && !untracked)) {
@@ -209,6 +211,12 @@ public final class ForwardedPublishes {
             return holding() ? Progress.WAIT : Progress.PASS;
         }
         long hash = hash(command);
+        if (balance.size() >= MOST && !balance.containsKey(hash)) {
+            if (uncountedMarks.isEmpty()) {
+                log.accept(MoveArrival.encodeEnd());
+            }
+            uncountedMarks.add(command.moveMark());
+        }
         if (!counts(hash, 1)) {
             command.drop();
             return Progress.DONE;
@@ -230,8 +238,8 @@ public final class ForwardedPublishes {
     private boolean isNew(PublishCommand forwarded) {
         long hash = hash(forwarded);
         ArrayDeque<PublishCommand> copies = heldByHash.get(hash);
-        // A marked publish was also sent here, so it is a copy even if it could not be counted.
-        boolean uncounted = overflowed
+        // All publishes with the mark of a direct one were sent here too.
+        boolean uncounted = uncountedMarks.contains(forwarded.moveMark())
                 && (copies != null || forwarded.moveMark() != MoveMark.NONE)
                 && balance.getOrDefault(hash, 0) <= 0;
         boolean first = !uncounted && counts(hash, -1);
@@ -272,10 +280,6 @@ public final class ForwardedPublishes {
     private boolean counts(long hash, int step) {
         int before = balance.getOrDefault(hash, 0);
         if (before == 0 && balance.size() >= MOST) {
-            if (step > 0 && !overflowed) {
-                overflowed = true;
-                log.accept(MoveArrival.encodeEnd());
-            }
             return true;
         }
         if (before + step == 0) {
