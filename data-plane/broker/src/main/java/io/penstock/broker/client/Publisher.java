@@ -116,7 +116,7 @@ public final class Publisher {
     /** Applies the account's mappings to the message, checks it, and reports a refusal. */
     public Verdict admit(Envelope message) {
         boolean unrestricted = !guarded && account.mappings().isEmpty() && account.restriction() == Restriction.NONE;
-        return unrestricted && message.isPlain() ? Verdict.ROUTE : check(message);
+        return unrestricted && AuthorityRules.isPlain(message) ? Verdict.ROUTE : check(message);
     }
 
     private Verdict check(Envelope message) {

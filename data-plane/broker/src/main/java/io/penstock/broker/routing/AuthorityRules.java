@@ -211,6 +211,19 @@ public final class AuthorityRules {
         return matches(INBOXES, subject);
     }
 
+    /** Whether it is only a payload on an application's subject, so that no rule on subjects, replies or headers applies. */
+    public static boolean isPlain(Envelope message) {
+        Slice subject = message.subjectSlice();
+        return message.replySlice().isEmpty()
+                && message.headersLength() == 0
+                && message.shownSlice().isEmpty()
+                && message.trace() == null
+                && !message.isBroken()
+                && !subject.isEmpty()
+                && subject.at(0) != '$'
+                && subject.at(0) != '_';
+    }
+
     private static boolean matches(byte[][] prefixes, Slice subject) {
         for (byte[] prefix : prefixes) {
             if (startsWith(subject, prefix)) {

@@ -408,18 +408,6 @@ public final class Envelope implements RoutedMessage {
         router.countWithheld();
     }
 
-    /** Whether it is only a payload on an application's subject, so that no rule on subjects, replies or headers applies. */
-    public boolean isPlain() {
-        return reply.isEmpty()
-                && headersLength() == 0
-                && shown.isEmpty()
-                && trace == null
-                && !broken
-                && !subject.isEmpty()
-                && subject.at(0) != '$'
-                && subject.at(0) != '_';
-    }
-
     boolean isForwarded() {
         return forwarded;
     }

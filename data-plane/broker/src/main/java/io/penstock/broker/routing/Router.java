@@ -73,7 +73,7 @@ public final class Router {
 
     /** Routes a message and returns the number of receivers. */
     public int route(Envelope message) {
-        if (message.authority() != Authority.COMMAND || !message.isPlain()) {
+        if (message.authority() != Authority.COMMAND || !AuthorityRules.isPlain(message)) {
             return checkAndRoute(message);
         }
         lane.spend(1);
