@@ -190,6 +190,30 @@ class PausesWireTest {
         }
     }
 
+    @Test
+    void replacingASubjectStoresEachMessageThatBothPatternsCover() throws Exception {
+        try (TestingClient client = TestingClient.connect(nodes.node(0), "a");
+                TestingClient other = TestingClient.connect(nodes.node(1), "a")) {
+            String config = "{'name':'WIDE','num_replicas':3,'no_ack':true,'subjects':['wide.%s']}";
+            client.require("STREAM.CREATE.WIDE", config.formatted("*"));
+            other.awaitMessages("WIDE", 0);
+            var updated = CompletableFuture.runAsync(() -> {
+                for (int i = 0; i < 60; i++) {
+                    client.require("STREAM.UPDATE.WIDE", config.formatted(i % 2 == 0 ? ">" : "*"));
+                }
+            });
+            long sent = 0;
+            while (!updated.isDone()) {
+                Connection nats = (sent++ % 2 == 0 ? client : other).nats();
+                nats.publish("wide.x", new byte[1]);
+                nats.flush(TestingClient.PATIENCE);
+            }
+            updated.get();
+
+            client.awaitMessages("WIDE", sent);
+        }
+    }
+
     private long resent(int node) throws Exception {
         return nodes.node(node)
                 .get("metrics")

@@ -1,5 +1,6 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.permission.DenyFilter;
@@ -189,6 +190,9 @@ final class DeliveryPlan {
         /** Null until a subscription concerns a leaf link. */
         private LeafPlan leaves;
 
+        /** The first subscription of each stream, by its handler and the subject that it sees. */
+        private final Map<Map.Entry<MessageTarget, String>, SubscriptionEntry> streams = new LinkedHashMap<>();
+
         private int moveMark = MoveMark.NONE;
 
         Builder(RoutingAccount account, String subject) {
@@ -204,9 +208,20 @@ final class DeliveryPlan {
                 wantAll(place(remote.server()), remote.leafCluster());
             } else if (sub.target() instanceof SubscriptionTarget.Leaf leaf) {
                 leaves().add(sub, leaf.link(), subject);
-            } else {
+            } else if (!isSecondOfStream(sub)) {
                 plain.add(hop(sub));
             }
+        }
+
+        /** A stream has overlapping subscriptions for a moment when an update replaces a subject. */
+        private boolean isSecondOfStream(SubscriptionEntry sub) {
+            if (!(sub.target() instanceof SubscriptionTarget.Handler handler)
+                    || !handler.function().isStream()) {
+                return false;
+            }
+            String shown = sub.rewrite() == null ? subject : sub.rewrite().rewrite(subject);
+            SubscriptionEntry first = streams.putIfAbsent(Map.entry(handler.function(), shown), sub.original());
+            return first != null && !first.pattern().equals(sub.original().pattern());
         }
 
         private void wantAll(int place, String leafCluster) {

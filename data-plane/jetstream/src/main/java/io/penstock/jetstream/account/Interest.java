@@ -3,11 +3,13 @@ package io.penstock.jetstream.account;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Withdrawal;
 import io.penstock.protocol.Subjects;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** What a stream or a consumer listens to. Owned by the loop, but the group's {@link Withdrawal} suspends it from outside. */
@@ -53,23 +55,31 @@ public final class Interest {
         this.queue = queue;
     }
 
-    /** Listens to these subjects and to no others. What is old ends first: no message is heard twice. */
+    /** Listens to these subjects and to no others. No message is heard twice, and a stream misses none. */
     public synchronized void only(Map<String, InternalHandler> wanted) {
-        entries.entrySet().removeIf(e -> {
-            if (wanted.containsKey(e.getKey())) {
-                return false;
-            }
-            e.getValue().close();
-            return true;
-        });
+        // The router gives a stream one copy while its old and new subjects overlap.
+        if (!wanted.values().stream().allMatch(StreamHandler.class::isInstance)) {
+            keepOnly(wanted.keySet());
+        }
         wanted.forEach(
                 (subject, handler) -> entries.computeIfAbsent(subject, _ -> new Entry(account.client(), handler)));
-        if (entries.isEmpty()) {
+        if (wanted.isEmpty()) {
             withdrawal.removeListener(update);
         } else {
             withdrawal.addListener(update);
             update();
         }
+        keepOnly(wanted.keySet());
+    }
+
+    private void keepOnly(Set<String> subjects) {
+        entries.entrySet().removeIf(e -> {
+            if (subjects.contains(e.getKey())) {
+                return false;
+            }
+            e.getValue().close();
+            return true;
+        });
     }
 
     private synchronized void update() {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
@@ -381,7 +382,7 @@ final class PublishPipeline {
             moveQueue = new Interest(writer.account(), writer.group(), MoveMark.QUEUE_PREFIX + NatsHash.of(id));
         }
         moveQueue.only(writer.machine().config().subjects().stream()
-                .collect(Collectors.toMap(Subjects::fromUtf8, _ -> _ -> {})));
+                .collect(Collectors.toMap(Subjects::fromUtf8, _ -> (StreamHandler) _ -> {})));
     }
 
     private void logArrival(byte[] change) {
