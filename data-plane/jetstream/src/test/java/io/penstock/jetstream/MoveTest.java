@@ -82,7 +82,7 @@ class MoveTest {
         nodes.move("S", OTHER);
         awaitMove(OTHER);
         publish(5, 6);
-        assertThat(nodes.leader().stream("S").held()).isTrue();
+        assertThat(nodes.leader().stream("S").moving()).isTrue();
 
         Inbox box = nodes.inbox();
         nodes.send("$JS.API.STREAM.MSG.GET.S", box.subject, "{\"seq\":6}");

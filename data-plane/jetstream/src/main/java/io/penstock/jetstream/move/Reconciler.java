@@ -358,7 +358,7 @@ public final class Reconciler implements LeaderTask {
                 && stream.version() <= group.assignments().joinedAt()) {
             // No move has fenced this copy, and the store has been away or had another name since.
             keepUnknown(stream);
-        } else if (leader == null || !leader.held()) {
+        } else if (leader == null || !leader.moving()) {
             remove(generation);
         } else {
             moves.startForwarding(leader, assignment, () -> remove(generation));

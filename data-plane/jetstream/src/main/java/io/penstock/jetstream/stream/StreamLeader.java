@@ -345,7 +345,7 @@ public final class StreamLeader implements StreamEvents {
                 });
     }
 
-    public boolean held() {
+    public boolean moving() {
         return ownership.moving();
     }
 

@@ -45,7 +45,7 @@ public final class LetterService {
         }
         StreamLeader stream = call.account().stream(name);
         // A stream that rests for a move may already be changing in its new group.
-        if (stream == null || stream.held()) {
+        if (stream == null || stream.moving()) {
             return true;
         }
         Consumer<LetterReply> reply =
