@@ -40,6 +40,9 @@ var Account = &engine.Kind{
 		{Title: "Snapshot schedules", Path: "/v1/accounts/{id}/snapshot-schedules", Field: "stream"},
 		{Title: "Alert rules", Path: "/v1/accounts/{id}/alert-rules", Field: "name"},
 		{Title: "Schemas", Path: "/v1/accounts/{id}/schemas", Field: "name"},
+		{Title: "MQTT settings", Path: "/v1/accounts/{id}/mqtt", Single: true, Only: notDefaultQueue},
+		{Title: "Auth callout", Path: "/v1/accounts/{id}/auth-callout", Single: true},
+		{Title: "Revocations", Path: "/v1/accounts/{id}/revocations", Field: "public_key", NeverStops: true},
 	},
 	Attrs: append(append([]kind.Attr{
 		id("`acct_…`"),

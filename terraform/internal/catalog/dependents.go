@@ -13,9 +13,13 @@ func parentAt(field ...string) func(kind.Values, api.Object) bool {
 	return func(parent kind.Values, object api.Object) bool { return at(object, field...) == parent["id"] }
 }
 
-// inForce leaves out the objects of which only a record is left.
+// inForce leaves out the objects of which only a record is left, and credentials that a rotation has replaced.
 func inForce(_ kind.Values, object api.Object) bool {
-	return !slices.Contains([]string{"revoked", "expired", "declined", "failed"}, api.Text(object, "state"))
+	return object["revoke_at"] == nil && !slices.Contains([]string{"revoked", "expired", "declined", "failed"}, api.Text(object, "state"))
+}
+
+func notDefaultQueue(_ kind.Values, object api.Object) bool {
+	return object[defaultSize] == false || object["queue_discard"] == "new"
 }
 
 var builtInGroup = regexp.MustCompile(`^(default|(edge-sites|mqtt-devices)(-\d+)?)$`)

@@ -41,8 +41,8 @@ If the apply fails before the parent goes, its consumers and entries keep their 
 
 Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id stops the apply, or is lost after a warning. One that spells
 out the name stops it or may need another apply, as may one in another state. The plan's warning lists what the parent holds,
-up to 100 names of each kind. With ` + "`-replace`" + `, Terraform drops it unless another resource is planned later; ` + "`terraform taint`" + ` keeps it.
-With ` + "`create_before_destroy`" + `, the apply stops before it deletes a parent that still has children, managed or not, unless it is a stream or bucket. The next apply deletes them.
+up to 100 names of each kind. With ` + "`-replace`" + `, Terraform drops it unless another resource is planned later, so the apply repeats it; ` + "`terraform taint`" + ` keeps it.
+With ` + "`create_before_destroy`" + `, a changed attribute only warns. Any other replacement stops before it deletes a parent that still has children, managed or not, and the next apply deletes them.
 `
 
 func main() {

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
 // Env is what every resource shares: the client and the provider's defaults.
@@ -40,6 +41,8 @@ type Env struct {
 	notes map[string]any
 	// Warnings for the next resource's plan; guarded by mu.
 	postponed diag.Diagnostics
+	// The plans of this apply's creates; guarded by mu.
+	created map[*Kind][]kind.Values
 }
 
 // Ready gives an error where calls cannot be made yet.

@@ -3,7 +3,9 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +32,10 @@ type Content struct {
 	Field string
 	// Only selects from the list; nil takes all.
 	Only func(parent kind.Values, object api.Object) bool
+	// Single is set if Path gives one object instead of a list.
+	Single bool
+	// NeverStops is set if the API adds to the list by itself. Its objects are named, but stop no delete.
+	NeverStops bool
 }
 
 // fate is what a plan does with an object.
@@ -48,8 +54,10 @@ const (
 	withParentKey = "with_parent"
 	// refusalKey holds, in a plan's private state, the reason why the delete must not run.
 	refusalKey = "refusal"
-	// asNewKey marks, in a plan's private state, an object that seemed to replace none.
-	asNewKey  = "as_new"
+	// asNewKey holds, in a plan's private state, the name of an object that seemed to replace none.
+	asNewKey = "as_new"
+	// forcedKey marks, in a plan's private state, a replacement whose warnings Terraform may have dropped.
+	forcedKey = "forced"
 	mostNamed = 100
 )
 
@@ -165,7 +173,7 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 		r.planReplacement(ctx, tainted, plan, r.guard(ctx, tainted), data, diagnostics)
 		return
 	}
-	diagnostics.Append(note(ctx, data, asNewKey, "true")...)
+	diagnostics.Append(note(ctx, data, asNewKey, fmt.Sprint(plan[r.kind.nameAttr()]))...)
 	if r.env.fateOf(r.kind.key(plan)) == kept {
 		r.noteFate(plan, created)
 	}
@@ -183,6 +191,7 @@ func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data
 	var found diag.Diagnostics
 	r.planReplacement(ctx, state, plan, refusal, data, &found)
 	diagnostics.Append(found.Errors()...)
+	diagnostics.Append(note(ctx, data, forcedKey, "true")...)
 	r.env.postpone(found.Warnings())
 }
 
@@ -214,7 +223,7 @@ func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values,
 	for _, key := range r.kind.keys(state) {
 		r.env.Note("refusal of "+key, refusal)
 	}
-	diagnostics.AddWarning("An apply will refuse to replace "+r.kind.TypeName(), refusal.Error())
+	diagnostics.AddWarning("An apply will refuse to replace "+r.kind.TypeName(), refusal.Error()+"\nWith create_before_destroy, the apply may not stop.")
 	diagnostics.Append(note(ctx, data, refusalKey, refusal.Error())...)
 }
 
@@ -233,30 +242,54 @@ func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values
 	return r.kind.GuardReplace(ctx, r.env, state, plan)
 }
 
-// refusalOfDelete returns the plan's refusal. Two replacements cannot bring one, so the API is asked what is left in the object.
-// Terraform has destroyed the children that refer to it by then.
-//
-// With create_before_destroy, neither the create nor the delete gets the plan's private state. Terraform plans that delete again
-// during the apply, which it does for no other. And a tainted object is not recognised under a new name or without a refresh.
-func (r *Resource) refusalOfDelete(ctx context.Context, state kind.Values, data private) string {
-	// The children of a stream or bucket stay in it until it goes.
-	if refusal := noted(ctx, data, refusalKey); refusal != "" || r.kind.ByName {
-		return refusal
+// isDeposed tells whether a delete belongs to create_before_destroy. Terraform plans that delete again during the apply, which it
+// does for no other. Neither it nor the create gets the plan's private state.
+func (r *Resource) isDeposed(state kind.Values) bool {
+	return r.env.Noted("destroy of "+r.kind.key(state)) != nil
+}
+
+// mayBeForced tells whether this apply has created a possible successor that no changed attribute explains. The plan of any
+// other replacement has named what goes.
+func (r *Resource) mayBeForced(state kind.Values) bool {
+	r.env.mu.Lock()
+	defer r.env.mu.Unlock()
+	return slices.ContainsFunc(r.env.created[r.kind], func(plan kind.Values) bool {
+		return !slices.ContainsFunc(kind.Objections(r.kind.Attrs, state, plan), func(o kind.Objection) bool { return !o.Unsure })
+	})
+}
+
+// checkDelete returns the plan's refusal. Where the plan may have been silent, it asks the API what is left in the object, and
+// refuses or returns that list. Terraform has destroyed the children that refer to the object by then.
+func (r *Resource) checkDelete(ctx context.Context, state kind.Values, data private) (refusal, left string) {
+	if refusal = noted(ctx, data, refusalKey); refusal != "" {
+		return refusal, ""
 	}
+	// A tainted object is not recognised under a new name or without a refresh.
+	newName, deposed := noted(ctx, data, asNewKey), r.isDeposed(state)
+	if newName == "" && !deposed && noted(ctx, data, forcedKey) == "" {
+		return "", ""
+	}
+	left, stops := r.listContents(ctx, state)
 	var remedy string
 	switch {
-	case r.env.Noted("destroy of "+r.kind.key(state)) != nil && r.env.Noted("created a "+r.kind.Name) != nil:
+	case stops && deposed && r.mayBeForced(state):
 		remedy = "The new one exists. The next apply deletes the old one with all that it still holds."
-	case noted(ctx, data, asNewKey) != "":
+	// The children of a stream or bucket that keeps its name stay in it until it goes.
+	case stops && newName != "" && (!r.kind.ByName || newName != state[r.kind.nameAttr()]):
 		remedy = "To delete the others, untaint it and use -replace."
 	default:
-		return ""
+		return "", left
 	}
-	left := r.listContents(ctx, state)
-	if left == "" {
-		return ""
+	return fmt.Sprintf("These would be lost with %v and not created again:\n%s\nFor each that Terraform manages: %s\n%s", state["id"], left, referToParent, remedy), ""
+}
+
+// noteDeleted keeps a child that outlives its resource, such as a credential that is not revoked, out of its parent's contents.
+func (r *Resource) noteDeleted(state kind.Values) {
+	key := r.kind.key(state)
+	if r.kind.Single {
+		key, _ = Expand(r.kind.Item, state)
 	}
-	return fmt.Sprintf("These would be lost with %v and not created again:\n%s\nFor each that Terraform manages: %s\n%s", state["id"], left, referToParent, remedy)
+	r.env.Note("deleted "+key, true)
 }
 
 // parentFate is the fate of the account, stream or bucket with which the API would delete the object.
@@ -296,7 +329,12 @@ func (r *Resource) goesWithParent(state kind.Values, diagnostics *diag.Diagnosti
 }
 
 func (r *Resource) noteCreate(plan kind.Values) {
-	r.env.Note("created a "+r.kind.Name, true)
+	r.env.mu.Lock()
+	if r.env.created == nil {
+		r.env.created = map[*Kind][]kind.Values{}
+	}
+	r.env.created[r.kind] = append(r.env.created[r.kind], plan)
+	r.env.mu.Unlock()
 	if path, err := Expand(r.kind.Collection, plan); err == nil {
 		r.env.Note("created in "+path, fmt.Sprintf("%s %q", r.kind.TypeName(), plan[r.kind.nameAttr()]))
 	}
@@ -312,25 +350,33 @@ func (r *Resource) warnOfEarlyChild(state kind.Values, diagnostics *diag.Diagnos
 	}
 }
 
+const onlyReferring = "\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again."
+
 // warnOfContents names what is deleted with an object, whether or not Terraform manages it.
 func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
-	if held := r.listContents(ctx, state); held != "" {
+	if held, _ := r.listContents(ctx, state); held != "" {
 		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
-			held+"\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again.")
+			held+onlyReferring)
 	}
 }
 
-func (r *Resource) listContents(ctx context.Context, state kind.Values) string {
+// listContents also tells whether the object may hold a child that Terraform manages.
+func (r *Resource) listContents(ctx context.Context, state kind.Values) (text string, stops bool) {
 	var lines []string
 	for _, content := range slices.Concat(r.kind.Contents, r.kind.Dependents) {
 		names, err := content.names(ctx, r.env, state)
 		if err != nil && !api.IsGone(err) {
 			lines = append(lines, fmt.Sprintf("%s could not be listed: %v", content.Title, err))
+			// A token cannot manage what it may not read.
+			var problem *api.Problem
+			forbidden := errors.As(err, &problem) && problem.Status == http.StatusForbidden
+			stops = stops || (!forbidden && !content.NeverStops)
 		} else if len(names) > 0 {
 			lines = append(lines, content.Title+": "+strings.Join(names, ", "))
+			stops = stops || !content.NeverStops
 		}
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(lines, "\n"), stops
 }
 
 func (c Content) names(ctx context.Context, env *Env, parent kind.Values) ([]string, error) {
@@ -339,16 +385,26 @@ func (c Content) names(ctx context.Context, env *Env, parent kind.Values) ([]str
 		// A share with another organisation has no account to list.
 		return nil, nil
 	}
+	if env.Noted("deleted "+path) != nil {
+		return nil, nil
+	}
+	objects := env.Client.Pages(ctx, path, nil)
+	if c.Single {
+		objects = func(yield func(api.Object, error) bool) { yield(env.Client.Get(ctx, path, nil)) }
+	}
 	var names []string
-	for object, err := range env.Client.Pages(ctx, path, nil) {
+	for object, err := range objects {
 		if err != nil {
 			return nil, err
 		}
-		if c.Only != nil && !c.Only(parent, object) {
+		if id := api.Text(object, "id"); (id != "" && env.Noted("deleted "+id) != nil) || (c.Only != nil && !c.Only(parent, object)) {
 			continue
 		}
 		if len(names) == mostNamed {
 			return append(names, "and more"), nil
+		}
+		if c.Single {
+			return []string{"configured"}, nil
 		}
 		names = append(names, strconv.Quote(api.Text(object, c.Field)))
 	}

@@ -109,6 +109,9 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	case err != nil:
 		resp.Diagnostics.AddWarning("Created, but not all as planned", err.Error())
 	}
+	if r.kind.ByName {
+		r.env.Note("exists "+r.kind.key(plan), true)
+	}
 	object, err := r.kind.await(ctx, r.env, answer.Body, plan)
 	if err != nil {
 		resp.Diagnostics.AddWarning("Created, but not confirmed", err.Error())
@@ -224,12 +227,18 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	// Terraform stores the private state of a failed delete, and the marks hold for one plan only.
 	defer func() {
 		if resp.Diagnostics.HasError() {
-			for _, key := range []string{refusalKey, withParentKey, asNewKey} {
+			for _, key := range []string{refusalKey, withParentKey, asNewKey, forcedKey} {
 				resp.Diagnostics.Append(note(ctx, resp.Private, key, "")...)
 			}
 		}
 	}()
-	if refusal := r.refusalOfDelete(ctx, state, req.Private); refusal != "" {
+	if r.isDeposed(state) && r.env.Noted("exists "+r.kind.key(state)) != nil {
+		resp.Diagnostics.AddWarning(fmt.Sprintf("%s %v was kept", r.kind.TypeName(), state["id"]),
+			"The new resource has taken over the same object. To get a new object, replace it without create_before_destroy.")
+		return
+	}
+	refusal, left := r.checkDelete(ctx, state, req.Private)
+	if refusal != "" {
 		resp.Diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), refusal)
 		return
 	}
@@ -247,6 +256,10 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot delete "+r.kind.TypeName(), err.Error())
 		return
+	}
+	r.noteDeleted(state)
+	if left != "" {
+		resp.Diagnostics.AddWarning(fmt.Sprintf("The old %s %q was deleted with what it held", r.kind.TypeName(), nameOf(state)), left+onlyReferring)
 	}
 	r.warnOfEarlyChild(state, &resp.Diagnostics)
 }
