@@ -189,6 +189,28 @@ class ChangedSettingsTest {
         assertThat(payloads(worker.stored("S"))).containsExactly("m2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"+WPI,1", "-NAK,0"})
+    void aReturnToInterestRetentionLogsWhatBecameOfAWaitingMessage(String answer, int ackPending) {
+        node.createStream("S", json("'retention':'interest'"));
+        put("'mem_storage':true,'max_deliver':1,'metadata':{'penstock.key_token':'1'}");
+        publish(2);
+        Message first = worker.fetch(2).getFirst();
+        update("S", "'retention':'limits'");
+        // Only a new leader stops logging its progress.
+        node.crash();
+        worker.answer("+ACK", first);
+        worker.answer(answer, worker.next());
+        assertThat(worker.fetch(1)).isEmpty();
+
+        update("S", "'retention':'interest'");
+        node.crash();
+        assertThat(worker.info().path("num_pending").asInt()).isZero();
+        assertThat(worker.info().path("num_ack_pending").asInt()).isEqualTo(ackPending);
+        assertThat(worker.fetch(1)).isEmpty();
+        assertThat(payloads(worker.stored("S"))).containsExactly("m2");
+    }
+
     @Test
     void aFilterCannotTakeAWaitingDeadLetterFromAnInterestStream() {
         node.createStream("S", json("'subjects':['S','T'],'retention':'interest'"));

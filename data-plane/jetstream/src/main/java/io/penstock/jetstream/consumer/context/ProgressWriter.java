@@ -68,17 +68,21 @@ public final class ProgressWriter {
         unfinished(logged).filter(sequence -> !live.needs(sequence)).forEach(ops::ack);
         long reached = committed.deliveredStream();
         for (long sequence : unfinished(present).toArray()) {
+            PendingSet.Entry entry = live.pending().get(sequence);
+            PendingSet.Entry inLog = committed.pending().get(sequence);
+            boolean waits = entry != null && entry.waiting();
             if (sequence > reached) {
-                PendingSet.Entry entry = live.pending().get(sequence);
-                if (entry != null && entry.waiting()) {
+                if (waits) {
                     ops.passOver(sequence - reached);
                 } else {
                     ops.deliver(sequence - reached);
                 }
-                if (entry == null) {
-                    ops.exhaust(sequence);
-                }
                 reached = sequence;
+            } else if (!waits && inLog != null && inLog.waiting()) {
+                ops.deliverWaiting(sequence);
+            }
+            if (entry == null) {
+                ops.exhaust(sequence);
             }
         }
         ops.skip(live.deliveredStream() - reached);
