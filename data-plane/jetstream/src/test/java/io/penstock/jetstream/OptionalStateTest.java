@@ -149,7 +149,7 @@ class OptionalStateTest {
     void backupAndRestore(StateKind kind) throws IOException, InterruptedException {
         TestingSimNode node = new TestingSimNode().start();
         String name = kind == StateKind.MQTT_SESSIONS ? MqttStreams.QUEUE : "S";
-        manage(node, "CREATE." + name, "{'name':'" + name + "'," + config(kind) + "}");
+        manage(node, "STREAM.CREATE." + name, "{'name':'" + name + "'," + config(kind) + "}");
         StreamConfig config = node.stream(name).machine().config();
         byte[] sent = fill(kind, node.stream(name).machine());
         byte[] backup = backUp(node, name);
@@ -177,15 +177,15 @@ class OptionalStateTest {
         return stream;
     }
 
-    private static void manage(TestingSimNode node, String request, String body) {
+    static void manage(TestingSimNode node, String request, String body) {
         TestingSimNode.Inbox inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
-        node.send("$JS.API.STREAM." + request, inbox.subject, Stored.json(body));
+        node.send("$JS.API." + request, inbox.subject, Stored.json(body));
         node.loop.runAll();
         assertThat(TestingSimNode.json(inbox.take()).get("error")).isNull();
     }
 
     /** The backup's thread waits at its first chunk until the loop is idle, because the loop is not thread-safe. */
-    private static byte[] backUp(TestingSimNode node, String name) throws InterruptedException {
+    static byte[] backUp(TestingSimNode node, String name) throws InterruptedException {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         CompletableFuture<Thread> sender = new CompletableFuture<>();
         CompletableFuture<Void> idle = new CompletableFuture<>();
@@ -196,7 +196,7 @@ class OptionalStateTest {
             chunk.copyPayload(bytes, 0);
             backup.writeBytes(bytes);
         });
-        manage(node, "SNAPSHOT." + name, "{'deliver_subject':'backup'}");
+        manage(node, "STREAM.SNAPSHOT." + name, "{'deliver_subject':'backup'}");
         idle.complete(null);
         sender.orTimeout(1, TimeUnit.MINUTES).join().join();
         return backup.toByteArray();

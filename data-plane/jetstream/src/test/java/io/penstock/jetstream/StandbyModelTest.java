@@ -14,6 +14,7 @@ import io.penstock.jetstream.failover.StandbyStatus;
 import io.penstock.jetstream.failover.TestingOffers;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.TestingPicture;
+import io.penstock.jetstream.state.TestingStates;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.KeptCut;
@@ -250,6 +251,9 @@ class StandbyModelTest {
                             "'subjects':['s.>'],'allow_msg_ttl':true,'allow_rollup_hdrs':true,'allow_atomic':true,'duplicate_window':15000000000,"
                                     + kind));
             identity = nodes.stream("S").identity();
+            if (kind.contains("interest")) {
+                listUnclaimed();
+            }
             // None of these limits may have an effect.
             String archive = faults.archives() ? ",'penstock.archive_after':'1s'" : "";
             nodes.create(
@@ -261,6 +265,17 @@ class StandbyModelTest {
             nodes.create("HISTORY", json(TestingFailover.mirrorOf("S")));
             consumer(0);
             consumer(1);
+        }
+
+        /** Stands for a restore, which has a thread of its own. */
+        private void listUnclaimed() {
+            nodes.settle();
+            nodes.nodes.values().stream()
+                    .flatMap(node -> node.groups.stream())
+                    .flatMap(group -> group.engine.streams().all().stream())
+                    .filter(stream -> stream.config().name().equals("S"))
+                    .forEach(stream -> TestingStates.unclaimEveryThird(stream, 1_000));
+            nodes.runWithCheckpoints(1);
         }
 
         private void step() {

@@ -36,6 +36,10 @@ final class TestingLoops {
     /** How far this node's wall clock is ahead, in nanoseconds. */
     long skew;
 
+    /** If set, takes the tasks that other threads hand in, for the test's thread to run. */
+    Executor fromOtherThreads;
+
+    private final Thread owner = Thread.currentThread();
     private boolean clockWatched;
 
     /** The loop whose task runs; null in the test's own code. */
@@ -126,6 +130,10 @@ final class TestingLoops {
 
         @Override
         public void execute(Runnable task) {
+            if (fromOtherThreads != null && !Thread.currentThread().equals(owner)) {
+                fromOtherThreads.execute(() -> execute(task));
+                return;
+            }
             tasks.add(task);
             base.execute(TestingLoops.this::runNext);
         }

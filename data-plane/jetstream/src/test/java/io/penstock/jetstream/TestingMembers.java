@@ -81,6 +81,9 @@ final class TestingMembers {
     /** The region of the nodes that start from now on; empty for none. */
     String region = "";
 
+    /** The real folder in which those nodes gather the archive of a restore. */
+    Path staging = Path.of("unused");
+
     /** One node's present life, with a control loop and three group loops. */
     final class Member {
         final String name;
@@ -93,7 +96,7 @@ final class TestingMembers {
 
         Member(String name) {
             this.name = name;
-            JetStreamOptions.Builder builder = JetStreamOptions.builder(Path.of("unused"), name)
+            JetStreamOptions.Builder builder = JetStreamOptions.builder(staging, name)
                     .clusterName("C")
                     .region(region)
                     .systemAccount("SYS")

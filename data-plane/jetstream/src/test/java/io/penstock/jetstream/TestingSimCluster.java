@@ -280,6 +280,8 @@ final class TestingSimCluster {
     /** Nodes that the others take for ones of the last release. */
     final Set<String> ofLastRelease = new HashSet<>();
 
+    int clusterVersion = Integer.MAX_VALUE;
+
     final TestingQuestions questions = new TestingQuestions(this);
 
     private final String region;

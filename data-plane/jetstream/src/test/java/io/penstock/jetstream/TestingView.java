@@ -40,7 +40,7 @@ final class TestingView implements Assignments {
     public boolean supports(ClusterFeature feature) {
         return switch (feature) {
             case CHUNKED_MANIFESTS, FORWARDED_BATCHES, SCHEMA_SYNTAX -> false;
-            default -> nodes.ofLastRelease.isEmpty();
+            default -> nodes.ofLastRelease.isEmpty() && feature.isSupportedBy(nodes.clusterVersion);
         };
     }
 

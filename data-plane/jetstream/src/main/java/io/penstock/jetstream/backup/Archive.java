@@ -97,6 +97,9 @@ final class Archive {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
             int consumers = state(reader.next(limits.maxRestoredJsonBytes()));
+            if (FeatureEntry.hasUnclaimed(state)) {
+                into.hadUnclaimed();
+            }
             mqtt = config.name().equals(MqttStreams.QUEUE);
             if (mqtt) {
                 mqttSessions(reader.next(limits.maxRestoredSessionBytes()), into);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.FeatureState;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.schema.BundleChecker;
@@ -56,7 +57,8 @@ final class FeatureEntry {
     private static Supplier<byte[]> freezeState(FeatureState features, StreamStateInfo info) {
         List<SourcePosition> positions = features.positions().all();
         long generation = features.schemas().generation();
-        if (positions.isEmpty() && features.schedules().isEmpty() && generation == 0) {
+        boolean unclaimed = features.has(StateKind.UNCLAIMED);
+        if (!unclaimed && positions.isEmpty() && features.schedules().isEmpty() && generation == 0) {
             return () -> JetStreamJson.write(info);
         }
         Consumer<ByteWriter> schedules = features.schedules().freeze();
@@ -69,6 +71,9 @@ final class FeatureEntry {
             ByteWriter times = new ByteWriter(1024);
             schedules.accept(times);
             own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
+            if (unclaimed) {
+                own.put("unclaimed", true);
+            }
             if (generation > 0) {
                 ObjectNode schemas = own.putObject("schemas").put("generation", generation);
                 if (bundle.length > 0) {
@@ -89,6 +94,10 @@ final class FeatureEntry {
         } catch (JsException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": " + e.error().description());
         }
+    }
+
+    static boolean hasUnclaimed(JsonNode state) {
+        return state.path(FIELD).path("unclaimed").asBoolean();
     }
 
     /** Hands over what {@code state.json} states, once the stream has all its messages. */

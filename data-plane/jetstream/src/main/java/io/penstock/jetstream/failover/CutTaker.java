@@ -265,7 +265,8 @@ final class CutTaker {
 
     private void commit(Round round, CutRequest request, Map<String, String> refused, StatePart part) {
         boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
-        byte[] record = CutRecord.commit(stream.id(), v2, request.cut(), fetch.last(), offeredAt, refused, part);
+        boolean v3 = stream.group().supports(ClusterFeature.UNCLAIMED_MESSAGES);
+        byte[] record = CutRecord.commit(stream.id(), v2, v3, request.cut(), fetch.last(), offeredAt, refused, part);
         stream.write(record, 0, round.required(() -> {
             if (!tookCut && state.config().retention() != RetentionPolicy.LIMITS) {
                 // A mirror that became a standby has left a durable consumer, which would keep finished jobs.

@@ -53,6 +53,12 @@ public final class CutRecord {
     // This needs cluster version 15.
     private static final int KEEP_CUT = 13;
 
+    // This needs cluster version 16.
+    private static final int COMMIT_V3 = 14;
+
+    /** Names the dormant mark that every replica knows {@link StateKind#UNCLAIMED}. */
+    private static final String KNOWS_UNCLAIMED = "knows unclaimed";
+
     /** After {@link #KEEP_BOUNDED}, a promotion reads at most so many kept messages, and no further one beyond so many bytes. */
     private static final int MAX_ADOPTED_MESSAGES = 4_096;
 
@@ -109,13 +115,21 @@ public final class CutRecord {
      * Applies a cut with its last part.
      *
      * @param v2 whether the cluster has reached version 13
+     * @param v3 whether it has reached version 16
      * @param base the id of the standby's cut so far
      * @param last the standby's last sequence, with the staged messages
      * @param refused the new consumers that the account has no room for, each with the reason
      */
     public static byte[] commit(
-            long stream, boolean v2, long base, long last, long time, Map<String, String> refused, StatePart part) {
-        ByteWriter out = begin(stream, v2 ? COMMIT_V2 : COMMIT)
+            long stream,
+            boolean v2,
+            boolean v3,
+            long base,
+            long last,
+            long time,
+            Map<String, String> refused,
+            StatePart part) {
+        ByteWriter out = begin(stream, v3 ? COMMIT_V3 : v2 ? COMMIT_V2 : COMMIT)
                 .int64(base)
                 .varint(last)
                 .varint(time)
@@ -182,12 +196,11 @@ public final class CutRecord {
                 standby.putDormant(BOUNDED, new byte[] {1});
             }
             case PART -> result = ApplyResult.Status.found(addPart(stream, in));
-            case COMMIT, COMMIT_V2 ->
-                result = ApplyResult.Status.found(applyCommit(stream, operation == COMMIT_V2, in));
+            case COMMIT, COMMIT_V2, COMMIT_V3 -> result = ApplyResult.Status.found(applyCommit(stream, operation, in));
             case TRIM -> new CutRemovals(stream).trim(in.bool() ? now : 0);
             default -> throw new IllegalStateException("cut record of a newer version");
         }
-        if (operation == COMMIT || operation == COMMIT_V2 || !counted) {
+        if (operation == COMMIT || operation == COMMIT_V2 || operation == COMMIT_V3 || !counted) {
             standby.count(stream.store());
         } else {
             standby.history().counted(stream.store());
@@ -201,6 +214,7 @@ public final class CutRecord {
                 .follow(identity, term, stream.store().state().messages() > 0);
         notePosition(stream);
         stream.retention().abandon();
+        stream.features().unclaimed().clear();
         stream.messages().expiry().unread(0, 0);
     }
 
@@ -283,7 +297,7 @@ public final class CutRecord {
         return whole;
     }
 
-    private static boolean applyCommit(StreamMachine stream, boolean v2, ByteReader in) {
+    private static boolean applyCommit(StreamMachine stream, int operation, ByteReader in) {
         if (!continues(stream, in)) {
             return false;
         }
@@ -295,7 +309,10 @@ public final class CutRecord {
         boolean whole = addPart(stream, in);
         if (whole) {
             take(stream, time, refused, new ByteReader(stream.features().parts.take()));
-            if (v2) {
+            if (operation == COMMIT_V3) {
+                stream.features().standby().putDormant(KNOWS_UNCLAIMED, new byte[] {1});
+            }
+            if (operation != COMMIT) {
                 stream.features()
                         .standby()
                         .keep(stream.features().standby().cut().last());
@@ -439,8 +456,11 @@ public final class CutRecord {
         features.positions().clear();
         for (StateKind kind : Cut.DORMANT) {
             // A newer origin sends these kinds also to a cluster whose older nodes would ignore them.
-            boolean known = (kind != StateKind.DELETIONS && kind != StateKind.RECEIVERS)
-                    || standby.kept().isPresent();
+            boolean known = switch (kind) {
+                case DELETIONS, RECEIVERS -> standby.kept().isPresent();
+                case UNCLAIMED -> standby.dormant(KNOWS_UNCLAIMED) != null;
+                default -> true;
+            };
             byte[] encoded = known ? standby.dormant(kind.name()) : null;
             // Schemas that were bound to the standby stay, because the control plane counts their generations.
             if (encoded != null && !features.has(kind)) {

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.ReceivedParts;
 import io.penstock.jetstream.state.resend.RecentPublishes;
@@ -30,6 +31,7 @@ public final class FeatureState {
     private final ProducerSequences producers = new ProducerSequences();
     private final StandbyState standby = new StandbyState();
     private final Deletions deletions = new Deletions();
+    private final UnclaimedMessages unclaimed = new UnclaimedMessages();
     private final Receivers receivers = new Receivers();
     private final RecentPublishes recent = new RecentPublishes();
     private final StreamStore store;
@@ -51,6 +53,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
+            case UNCLAIMED -> unclaimed.exists();
             case RECEIVERS -> receivers.exists();
             case DELETIONS -> deletions.exists();
             case STANDBY -> standby.exists();
@@ -67,6 +70,7 @@ public final class FeatureState {
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
+            case UNCLAIMED -> unclaimed;
             case RECEIVERS -> receivers;
             case DELETIONS -> deletions;
             case STANDBY -> standby;
@@ -122,6 +126,16 @@ public final class FeatureState {
             mqtt = new MqttSessionTable(store, remover);
         }
         return mqtt;
+    }
+
+    UnclaimedMessages unclaimed() {
+        return unclaimed;
+    }
+
+    void forgetUnclaimedIfGone() {
+        if (unclaimed.exists() && store.state().firstSequence() > unclaimed.lastSequence()) {
+            unclaimed.clear();
+        }
     }
 
     public Receivers receivers() {

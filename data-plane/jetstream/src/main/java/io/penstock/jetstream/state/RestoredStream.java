@@ -1,8 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.header.PublishHeaders;
-import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
@@ -29,8 +29,9 @@ public final class RestoredStream {
     /** The sequence of the schedule on each subject that has one. */
     private final Map<String, Long> scheduled = new HashMap<>();
 
-    private final SequenceBitmap unclaimed = new SequenceBitmap();
+    private final UnclaimedMessages.Builder unclaimed = new UnclaimedMessages.Builder();
     private boolean keepsUnclaimed;
+    private boolean mayLackConsumers;
 
     /**
      * @param config as the stream will have it
@@ -41,16 +42,17 @@ public final class RestoredStream {
         scratch = new StreamMachine(
                 0, account, now, config.toBuilder().firstSeq(0).build(), nothing, nothing, false);
         this.now = now;
+        mayLackConsumers = config.metadata().containsKey(RESTORED_FROM);
     }
 
-    /**
-     * An interest stream from a snapshot may lack consumers that its messages were kept for. After this call, a change to
-     * another consumer will not remove those messages. Needs cluster version 16.
-     */
+    /** Allows a list of {@link UnclaimedMessages}, which needs cluster version 16. */
     public void keepUnclaimed() {
-        StreamConfig config = scratch.config();
-        keepsUnclaimed = config.retention() == RetentionPolicy.INTEREST
-                && config.metadata().containsKey(RESTORED_FROM);
+        keepsUnclaimed = scratch.config().retention() == RetentionPolicy.INTEREST;
+    }
+
+    /** Notes, before the messages, that the stream had such a list at its backup. */
+    public void hadUnclaimed() {
+        mayLackConsumers = true;
     }
 
     private boolean isNeeded(long sequence, String subject) {
@@ -86,8 +88,8 @@ public final class RestoredStream {
 
     /** Notes what a message's headers say of it; sequences rise. */
     public void message(long sequence, long timestampNanos, String subject, byte[] block) {
-        if (keepsUnclaimed && !isNeeded(sequence, subject)) {
-            unclaimed.add(sequence);
+        if (keepsUnclaimed && mayLackConsumers) {
+            unclaimed.add(sequence, isNeeded(sequence, subject));
         }
         PublishHeaders headers = scratch.intake().restored(sequence, timestampNanos, block, now);
         StreamConfig config = scratch.config();
@@ -123,7 +125,7 @@ public final class RestoredStream {
     /** The body of the record that makes the stream whole, once its messages are there. */
     public byte[] end(StreamConfig config, long firstSequence, long lastSequence, long lastTimestampNanos) {
         scratch.configure(config);
-        scratch.retention().unclaimed(unclaimed.size() == 0 ? null : unclaimed);
+        unclaimed.fill(scratch.features().unclaimed());
         ByteWriter out = new ByteWriter(4096);
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.

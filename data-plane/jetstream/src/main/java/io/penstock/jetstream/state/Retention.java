@@ -5,7 +5,6 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.feature.MessageHolder;
-import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -51,9 +50,6 @@ final class Retention {
     /** Whether the stream may exceed its limits of messages and bytes. */
     private boolean trimming;
 
-    /** Restored messages that no restored consumer needed; null when there are none. A sweep passes over them. */
-    private SequenceBitmap unclaimed;
-
     Retention(StreamMessages stream, ConsumerTable consumers, StartSearches searches) {
         this.stream = stream;
         this.store = stream.store();
@@ -86,7 +82,7 @@ final class Retention {
         // A failover mirror may lack consumers that its origin kept messages for.
         boolean keepsAll = StreamRole.of(before).isStandby() && next.retention() == RetentionPolicy.INTEREST;
         if (next.retention() != before.retention() && !keepsAll) {
-            unclaimed = null;
+            features.unclaimed().clear();
             sweepFrom = 1;
         }
         start();
@@ -192,30 +188,8 @@ final class Retention {
                     stream.remove(sequence, null, false);
                 }
             }
-            case INTEREST -> {
-                removeUnlessNeeded(sequence);
-                forgetUnclaimedIfGone();
-            }
+            case INTEREST -> removeUnlessNeeded(sequence);
         }
-    }
-
-    SequenceBitmap unclaimed() {
-        return unclaimed;
-    }
-
-    /** @param sequences must not change afterwards, because checkpoints read them on another thread */
-    void unclaimed(SequenceBitmap sequences) {
-        unclaimed = sequences;
-    }
-
-    private void forgetUnclaimedIfGone() {
-        if (unclaimed != null && unclaimed.after(Math.max(0, store.state().firstSequence() - 1)) == 0) {
-            unclaimed = null;
-        }
-    }
-
-    long memoryBytes() {
-        return unclaimed == null ? 0 : unclaimed.memoryBytes();
     }
 
     private void removeUnlessNeeded(long sequence) {
@@ -269,23 +243,22 @@ final class Retention {
     }
 
     private void sweep() {
-        forgetUnclaimedIfGone();
         RetentionPolicy policy = stream.config().retention();
         if (policy == RetentionPolicy.LIMITS
                 || features.holder() != null
                 || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
-        } else if (consumers.size() == 0 && unclaimed == null) {
+        } else if (consumers.size() == 0 && !features.unclaimed().exists()) {
             sweepFrom = 0;
             stream.purge(SubjectFilter.ALL, 0, 0);
         } else {
             sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom);
             for (int left = SLICE; left > 0 && sweepFrom > 0; left--) {
-                boolean stays = unclaimed != null && unclaimed.contains(sweepFrom);
-                if (!stays && (policy == RetentionPolicy.INTEREST || wasReached(sweepFrom))) {
+                long next = features.unclaimed().skip(sweepFrom);
+                if (next == sweepFrom && (policy == RetentionPolicy.INTEREST || wasReached(sweepFrom))) {
                     removeUnlessNeeded(sweepFrom);
                 }
-                sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom + 1);
+                sweepFrom = store.nextSequence(SubjectFilter.ALL, Math.max(next, sweepFrom + 1));
             }
         }
     }
@@ -322,9 +295,8 @@ final class Retention {
         return unfinished() || (features.holder() != null && features.holder().sweepUnfinished());
     }
 
-    /** Gives up an unfinished removal, and the list of unclaimed messages. */
+    /** Gives up an unfinished removal. */
     void abandon() {
-        unclaimed = null;
         trimAfter = null;
         trimming = false;
         sweepFrom = 0;

@@ -5,7 +5,6 @@ import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.feature.StateKind.Transfer;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.ExpiryIndex;
-import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
@@ -17,10 +16,9 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   consumers | last message id | duplicate window | ends of life | lost messages | unfinished removal | unread TTLs
- *     | unclaimed messages
  * </pre>
  *
- * The last four are left out while they are empty, and releases that do not know them stop reading before them. Of a stream
+ * The last three are left out while they are empty, and releases that do not know them stop reading before them. Of a stream
  * whose messages are not kept, only the consumers are written.
  *
  * <p>In a checkpoint, the {@link StateKind}s of its format come before these fields.
@@ -106,19 +104,16 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
                 .andThen(messages.expiry().freeze());
         ByteWriter unfinished = new ByteWriter(16);
         ExpiryIndex expiry = messages.expiry();
-        SequenceBitmap unclaimed = retention.unclaimed();
-        boolean writesUnread = expiry.firstUnread() > 0 || unclaimed != null;
-        if (retention.unfinished() || writesUnread) {
+        if (retention.unfinished() || expiry.firstUnread() > 0) {
             retention.encode(unfinished);
         }
-        if (writesUnread) {
+        if (expiry.firstUnread() > 0) {
             unfinished.varint(expiry.firstUnread()).varint(expiry.lastUnread());
         }
         if (messages.lost().count() == 0 && unfinished.length() == 0) {
             return frozen;
         }
-        frozen = frozen.andThen(messages.lost().freeze()).andThen(out -> out.raw(unfinished));
-        return unclaimed == null ? frozen : frozen.andThen(unclaimed::encode);
+        return frozen.andThen(messages.lost().freeze()).andThen(out -> out.raw(unfinished));
     }
 
     void decode(ByteReader in, boolean withMessages) {
@@ -132,7 +127,6 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
             if (in.hasMore()) {
                 messages.expiry().unread(in.varint(), in.varint());
             }
-            retention.unclaimed(in.hasMore() ? SequenceBitmap.decode(in) : null);
         }
     }
 }

@@ -532,8 +532,7 @@ public final class StreamMachine implements Checkpointed {
     private long coreBytes() {
         long ofConsumers = consumers.memoryBytes()
                 + (long) consumers.size() * StateEncoding.CONSUMER_BYTES
-                + searches.memoryBytes()
-                + retention.memoryBytes();
+                + searches.memoryBytes();
         return FIXED_BYTES + messages.expiry().memoryBytes() + lost().memoryBytes() + ofConsumers;
     }
 

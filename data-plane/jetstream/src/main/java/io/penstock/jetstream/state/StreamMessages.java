@@ -161,6 +161,7 @@ final class StreamMessages {
         removals.removed(cause, sequence);
         expiry.removed(sequence);
         features.schedules().remove(sequence);
+        features.forgetUnclaimedIfGone();
         events.removed(sequence, known);
         return true;
     }
@@ -184,6 +185,7 @@ final class StreamMessages {
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
         long purged = store.purge(filter, belowSequence, keep);
+        features.forgetUnclaimedIfGone();
         dropSchedules(scheduled, 0, belowSequence == 0 ? Long.MAX_VALUE : belowSequence - 1);
         long last = store.state().lastSequence();
         if (purged > 0 && (!removals.isEmpty() || features.deletions().exists())) {
@@ -220,6 +222,7 @@ final class StreamMessages {
         searches.finishAll();
         features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
+            features.forgetUnclaimedIfGone();
             removals.removed(Removal.Cause.DELETED, 1, Long.MAX_VALUE, SubjectFilter.ALL);
             events.purged();
         }
@@ -230,6 +233,7 @@ final class StreamMessages {
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
         long purged = store.purgeRange(filter, from, to);
+        features.forgetUnclaimedIfGone();
         dropSchedules(scheduled, from, to);
         if (purged > 0) {
             notePurge(filter, from, to);

@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.state.TestingRecords.Entry;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.io.IOException;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +80,7 @@ class RestoredInterestTest {
         apply(deleteConsumer("own"));
         apply(consumer("new", EXPLICIT));
         for (long sequence : new long[] {1, 2, 3, 5}) {
-            assertThat(stream.retention().memoryBytes()).isPositive();
+            assertThat(stream.features().memoryBytes()).isPositive();
             ConsumerState reader = stream.consumer("new");
             Entry acked = TestingRecords.progress(reader, ops -> {
                 ops.deliver(sequence - reader.deliveredStream());
@@ -84,7 +88,51 @@ class RestoredInterestTest {
             });
             assertThat(apply(acked)).doesNotContain(sequence);
         }
-        assertThat(stream.retention().memoryBytes()).isZero();
+        assertThat(stream.features().memoryBytes()).isZero();
+    }
+
+    @Test
+    void aPurgeOrALimitFreesTheList() {
+        for (Entry removal : List.of(TestingRecords.purge(">", 0), TestingRecords.update(SNAPSHOT + ",'max_msgs':1"))) {
+            restore(SNAPSHOT);
+            apply(removal);
+            assertThat(stream.features().memoryBytes()).isZero();
+        }
+    }
+
+    @Test
+    void aBacklogWithGapsTakesNoRoomAndOneStep() {
+        UnclaimedMessages.Builder builder = new UnclaimedMessages.Builder();
+        LongStream.rangeClosed(1, 2_000_000).forEach(i -> builder.add(7 * i, i > 1_000_000));
+        UnclaimedMessages list = new UnclaimedMessages();
+        builder.fill(list);
+        assertThat(list.memoryBytes()).isLessThan(100);
+        assertThat(list.skip(7)).isEqualTo(7_000_000);
+    }
+
+    @Test
+    void theListSkipsExactlyTheUnclaimed() {
+        for (int seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            UnclaimedMessages.Builder builder = new UnclaimedMessages.Builder();
+            NavigableMap<Long, Boolean> messages = new TreeMap<>();
+            long last = 0;
+            boolean claimed = random.nextBoolean();
+            for (int i = 0; i < 500; i++) {
+                last += random.nextInt(20) == 0 ? random.nextLong(1, 200) : 1;
+                claimed ^= random.nextInt(seed + 1) == 0;
+                messages.put(last, claimed);
+                builder.add(last, claimed);
+            }
+            // This one is published after the restore.
+            messages.put(last + 1, true);
+            UnclaimedMessages list = new UnclaimedMessages();
+            builder.fill(list);
+            assertThat(messages.keySet())
+                    .as("seed %d", seed)
+                    .allMatch(s -> messages.get(s) == (list.skip(s) == s))
+                    .noneMatch(s -> messages.subMap(s, list.skip(s)).containsValue(true));
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOwner;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -62,6 +63,7 @@ public final class TestingStates {
             case MQTT_SESSIONS ->
                 mqtt(new MqttRecord.Attach("c", new MqttOwner("n1", 1), false, 3600, new byte[] {7}, 5, 10))
                         .andThen(mqtt(new MqttRecord.Dropped(MqttDrop.DEAD_LETTER_DISCARDED, 3)));
+            case UNCLAIMED -> stream -> unclaimEveryThird(stream, 70);
             case RECEIVERS ->
                 stream -> {
                     stream.features().receivers().add("DEAD", false);
@@ -89,6 +91,16 @@ public final class TestingStates {
             case SCHEDULES -> stream -> apply(stream, schedule(subject));
             case PRODUCERS -> applying(RecordType.PUBLISH_ONCE, produced(subject));
         };
+    }
+
+    /** Lists the sequences 1, 4, 7 and so on, as a restore would. The log is bypassed. */
+    public static void unclaimEveryThird(StreamMachine stream, long last) {
+        UnclaimedMessages.Builder list = new UnclaimedMessages.Builder();
+        for (long sequence = 1; sequence <= last; sequence++) {
+            list.add(sequence, sequence % 3 != 1);
+        }
+        list.fill(stream.features().unclaimed());
+        stream.messages().touched();
     }
 
     private static Consumer<StreamMachine> mqtt(MqttRecord record) {

@@ -1,7 +1,5 @@
 package io.penstock.jetstream.state.index;
 
-import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -65,26 +63,6 @@ public final class SequenceBitmap {
                         sink.accept(lowest(at, bits));
                     }
                 });
-    }
-
-    /** Writes the distance from each sequence to the next, then 0. */
-    public void encode(ByteWriter out) {
-        long previous = 0;
-        for (long sequence = after(0); sequence > 0; sequence = after(sequence)) {
-            out.varint(sequence - previous);
-            previous = sequence;
-        }
-        out.varint(0);
-    }
-
-    public static SequenceBitmap decode(ByteReader in) {
-        SequenceBitmap sequences = new SequenceBitmap();
-        long sequence = 0;
-        for (long distance = in.varint(); distance > 0; distance = in.varint()) {
-            sequence += distance;
-            sequences.add(sequence);
-        }
-        return sequences;
     }
 
     private long lowest(int at, long bits) {
