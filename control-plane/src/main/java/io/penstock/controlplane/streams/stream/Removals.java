@@ -91,7 +91,8 @@ public class Removals {
         OptionalLong unmatched =
                 info.numSubjects() <= MOST_FETCHED ? unmatched(account, stream, filters) : OptionalLong.empty();
         long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, consumer.unprocessed()));
-        return impact(info, new Count(most, (unmatched.isPresent() && others.isEmpty() && !info.wasRestored()) || most == 0));
+        return impact(
+                info, new Count(most, (unmatched.isPresent() && others.isEmpty() && !info.wasRestored()) || most == 0));
     }
 
     private OptionalLong unmatched(String account, String stream, List<String> filters) {
