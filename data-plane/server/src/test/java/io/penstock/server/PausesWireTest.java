@@ -168,14 +168,13 @@ class PausesWireTest {
     void aMoveStoresEachOfManyIdenticalPublishesWithoutAcks() throws Exception {
         try (TestingClient client = TestingClient.connect(nodes.node(0), "a");
                 TestingClient other = TestingClient.connect(nodes.node(1), "a")) {
-            client.stream("SAME", "'num_replicas':1,'no_ack':true");
-            TestingClient.eventually()
-                    .until(() -> other.attempt("STREAM.INFO.SAME").has("state"));
+            String config = "{'name':'SAME','num_replicas':1,'no_ack':true,'placement':{'tags':['az:%c']}}";
+            client.require("STREAM.CREATE.SAME", config.formatted('a'));
+            other.awaitMessages("SAME", 0);
             var moved = CompletableFuture.runAsync(() -> {
-                for (int replicas : List.of(3, 1, 3)) {
-                    client.require(
-                            "STREAM.UPDATE.SAME", "{'name':'SAME','no_ack':true,'num_replicas':" + replicas + "}");
-                    nodes.awaitWhole(0, "SAME", replicas);
+                for (int node : List.of(2, 1, 0)) {
+                    client.require("STREAM.UPDATE.SAME", config.formatted('a' + node));
+                    client.await("STREAM.INFO.SAME", "/cluster/leader", "n" + node);
                 }
             });
             long sent = 0;
@@ -194,8 +193,9 @@ class PausesWireTest {
     void replacingASubjectStoresEachMessageThatBothPatternsCover() throws Exception {
         try (TestingClient client = TestingClient.connect(nodes.node(0), "a");
                 TestingClient other = TestingClient.connect(nodes.node(1), "a")) {
-            String config = "{'name':'WIDE','num_replicas':3,'no_ack':true,'subjects':['wide.%s']}";
+            String config = "{'name':'WIDE','num_replicas':1,'no_ack':true,'subjects':['wide.%s']}";
             client.require("STREAM.CREATE.WIDE", config.formatted("*"));
+            client.awaitMessages("WIDE", 0);
             other.awaitMessages("WIDE", 0);
             var updated = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < 60; i++) {
