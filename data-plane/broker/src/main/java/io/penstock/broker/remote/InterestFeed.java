@@ -6,6 +6,7 @@ import io.penstock.broker.routing.Interest;
 import io.penstock.broker.transport.SocketConnection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -83,22 +84,32 @@ public abstract class InterestFeed {
             return;
         }
         Interest interest;
+        // After a skipped change, a removal could overtake the pattern that replaces it. New interest then goes first.
+        Set<Interest> last = null;
         while ((interest = changed.poll()) != null) {
-            tell(interest);
+            if (last != null && told.containsKey(view(interest))) {
+                last.add(interest);
+            } else if (!tell(interest) && last == null) {
+                last = new LinkedHashSet<>();
+            }
+        }
+        if (last != null) {
+            last.forEach(this::tell);
         }
         flush();
     }
 
-    private void tell(Interest marked) {
+    /** Returns false if the other side already knows the present weight. */
+    private boolean tell(Interest marked) {
         Interest interest = view(marked);
         if (interest == null) {
-            return;
+            return true;
         }
         LocalAccount account = registry.find(interest.account());
         int weight = account == null ? 0 : weight(account, interest);
         postponed.remove(interest);
         if (weight == told.getOrDefault(interest, 0)) {
-            return;
+            return false;
         }
         if (!send(interest, weight)) {
             postponed.add(interest);
@@ -107,5 +118,6 @@ public abstract class InterestFeed {
         } else {
             told.put(interest, weight);
         }
+        return true;
     }
 }

@@ -107,14 +107,15 @@ public final class InterestGraph {
         int length = message.subjectSlice().length();
         state.misses++;
         int subjectClass = SubjectTree.classOf(bytes, offset, length);
-        long stamp;
-        SubjectTree.Match<SubscriptionEntry> match;
-        int walks = 0;
-        // A walk during two changes can miss both a new pattern and the one that it replaces.
-        do {
-            stamp = tree.stamp(subjectClass);
-            match = tree.match(bytes, offset, length);
-        } while (++walks < 2 && stamp != tree.stamp(subjectClass));
+        long stamp = tree.stamp(subjectClass);
+        SubjectTree.Match<SubscriptionEntry> match = tree.match(bytes, offset, length);
+        if (stamp != tree.stamp(subjectClass)) {
+            // A walk during two changes can miss both a new pattern and the one that it replaces.
+            synchronized (tree) {
+                stamp = tree.stamp(subjectClass);
+                match = tree.match(bytes, offset, length);
+            }
+        }
         DeliveryPlan plan = DeliveryPlan.of(message.account(), match, bytes, offset, length);
         state.plans.put(message.subjectSlice(), message.subjectHash(), subjectClass, stamp, plan);
         state.fanoutMax = Math.max(state.fanoutMax, plan.plain.length + plan.groups.length + plan.nodes.length);

@@ -238,7 +238,7 @@ public final class ForwardedPublishes {
     private boolean isNew(PublishCommand forwarded) {
         long hash = hash(forwarded);
         ArrayDeque<PublishCommand> copies = heldByHash.get(hash);
-        // All publishes with the mark of a direct one were sent here too.
+        // A publish with the mark of an uncounted direct one is taken for a copy.
         boolean uncounted = uncountedMarks.contains(forwarded.moveMark())
                 && (copies != null || forwarded.moveMark() != MoveMark.NONE)
                 && balance.getOrDefault(hash, 0) <= 0;
@@ -279,7 +279,8 @@ public final class ForwardedPublishes {
 
     private boolean counts(long hash, int step) {
         int before = balance.getOrDefault(hash, 0);
-        if (before == 0 && balance.size() >= MOST) {
+        // Forwarded publishes have room of their own, so that their direct copies are still recognised.
+        if (before == 0 && balance.size() >= (step > 0 ? MOST : 2 * MOST)) {
             return true;
         }
         if (before + step == 0) {
