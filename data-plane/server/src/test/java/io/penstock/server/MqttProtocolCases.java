@@ -20,6 +20,7 @@ import io.penstock.testkit.mqtt.Publish;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,18 @@ abstract class MqttProtocolCases extends MqttCases {
         publisher.publish(Publish.of("kept/c", "zero", 0).retained());
         publisher.publish(Publish.of("kept/a", "new", 1).retained());
         assertReceives(live, "kept/a=old q1", "kept/a=new q1");
+        if (on(Server.NATS)) {
+            // nats-server indexes a retained message asynchronously, possibly after its PUBACK.
+            TestingClient.eventually().until(() -> {
+                MqttWireClient reader = subscriber("kept/+", 1);
+                publisher.publish("kept/end", "m", 1);
+                return Stream.generate(() -> reader.receive().toString())
+                        .takeWhile(message -> !message.startsWith("kept/end"))
+                        .sorted()
+                        .toList()
+                        .equals(List.of("kept/a=new q1 retained", "kept/c=zero q0 retained"));
+            });
+        }
 
         MqttWireClient late = subscriber("kept/+", 1);
         assertThat(receive(late, 2)).containsExactlyInAnyOrder("kept/a=new q1 retained", "kept/c=zero q0 retained");
