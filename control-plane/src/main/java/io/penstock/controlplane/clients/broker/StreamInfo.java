@@ -15,7 +15,7 @@ public record StreamInfo(JsonNode json) {
     /** In the metadata of a restored stream: the snapshot's id. */
     public static final String RESTORED_FROM = "penstock.restored_from";
 
-    /** A restored interest stream may keep messages that no consumer needs, so a count of removals is only the most. */
+    /** A restored interest stream may keep messages that no consumer needs, so a count of removals is an upper bound. */
     public boolean wasRestored() {
         return metadata().has(RESTORED_FROM);
     }

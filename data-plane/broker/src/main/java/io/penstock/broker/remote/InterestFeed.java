@@ -84,7 +84,7 @@ public abstract class InterestFeed {
             return;
         }
         Interest interest;
-        // After a skipped change, a removal could overtake the pattern that replaces it. New interest then goes first.
+        // Updates A to B to C skip B, which would remove A before adding C. After a skip, additions go first.
         Set<Interest> last = null;
         while ((interest = changed.poll()) != null) {
             if (last != null && told.containsKey(view(interest))) {

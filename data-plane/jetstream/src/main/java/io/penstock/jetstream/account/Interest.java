@@ -55,7 +55,7 @@ public final class Interest {
         this.queue = queue;
     }
 
-    /** Listens to these subjects and to no others. No message is heard twice, and a stream misses none. */
+    /** Listens to these subjects and to no others. A stream subscribes to its new subjects before it drops the old. */
     public synchronized void only(Map<String, InternalHandler> wanted) {
         // The router gives a stream one copy while its old and new subjects overlap.
         if (!wanted.values().stream().allMatch(StreamHandler.class::isInstance)) {

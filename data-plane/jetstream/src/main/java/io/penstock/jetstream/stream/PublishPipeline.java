@@ -60,7 +60,7 @@ final class PublishPipeline {
     /** What the group before may have heard as well; null when there is no such group. */
     private ForwardedPublishes arrival;
 
-    /** Has the nodes mark publishes during an {@link #arrival}; else null. */
+    /** The subscriptions that make nodes add a {@link MoveMark}; null outside a move. */
     private Interest moveQueue;
 
     private boolean tookDirectPublish;
