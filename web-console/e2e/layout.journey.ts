@@ -47,3 +47,29 @@ withData('a stream has seven tabs, and the address of a former tab opens its vie
   await page.getByRole('button', { name: 'History' }).click();
   await expect(page).toHaveURL(/tab=history/);
 });
+
+for (const [path, counted] of Object.entries({
+  sharing: /\/(exports|imports|offers)$/,
+  credentials: /\/(users|signing-key-groups)$/,
+  alerts: /\/(alert-rules|notification-channels)$/,
+  mqtt: /\/mqtt$/,
+})) {
+  withData(`the tabs of ${path} stay in place when their counts arrive`, async ({ page, url }) => {
+    let answer = () => {};
+    const released = new Promise<void>((resolve) => (answer = resolve));
+    await page.route(
+      ({ pathname }) => pathname.startsWith('/v1/') && counted.test(pathname),
+      async (route) => released.then(() => route.continue()),
+    );
+    await page.goto(`${url}${A}/${path}`);
+    const tabs = page.getByRole('tab');
+    const lefts = () => tabs.evaluateAll((all) => all.map((tab) => tab.getBoundingClientRect().left));
+    await expect(tabs.first()).toBeVisible();
+    await page.evaluate(() => document.fonts.ready);
+    await expect(tabs.filter({ hasText: /\d/ })).toHaveCount(0);
+    const before = await lefts();
+    answer();
+    await expect(tabs.filter({ hasText: /\d/ }).nth(1)).toBeVisible();
+    expect(await lefts()).toEqual(before);
+  });
+}

@@ -85,15 +85,11 @@ export function MqttPage() {
         label="MQTT"
         tabs={TABS}
         chosen={tab}
-        counts={
-          status
-            ? {
-                Sessions: count(status.sessions),
-                Retained: count(status.retained_messages),
-                'Dead letters': count(status.dead_letters),
-              }
-            : {}
-        }
+        counts={{
+          Sessions: status && count(status.sessions),
+          Retained: status && count(status.retained_messages),
+          'Dead letters': status && count(status.dead_letters),
+        }}
         onChoose={choose}
       >
         {(name) => {

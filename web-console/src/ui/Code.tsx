@@ -68,6 +68,7 @@ interface TabListProps {
   names: readonly string[];
   chosen: string;
   onChoose: (name: string) => void;
+  /** A tab named here keeps room for its count, so that the row does not move when the count arrives. */
   counts?: Record<string, string | number | undefined>;
 }
 
@@ -100,7 +101,7 @@ export function TabList({ id, label, names, chosen, onChoose, counts }: TabListP
             value={name}
             id={`${id}-${name}`}
             aria-controls={`${id}-panel`}
-            rightSection={counts?.[name] === undefined ? null : <span className="count">{counts[name]}</span>}
+            rightSection={counts && name in counts ? <span className="count">{counts[name]}</span> : null}
           >
             {name}
           </Tabs.Tab>
