@@ -1,4 +1,4 @@
-# The catalogue: who sells, in which currencies, and the plans. docs/operations/billing.md describes every key.
+# The catalogue: who sells, in which currencies, and the plans. docs/operations/billing.md describes a plan's keys.
 #
 # Billing reads this file again when it changes. A version that has a subscriber cannot be changed or removed:
 # add the next version below it. Write amounts with a point and without separators (1234.50).

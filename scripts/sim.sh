@@ -17,6 +17,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   archive     only the runs of the four above that archive their streams in a failing object store
   schemas     three nodes: schema checks and producer headers under the faults of replicated
   mqtt        three nodes: MQTT sessions, takeovers and wills under the faults of replicated
+  failover    a work queue under the faults of replicated: its promoted mirror hands out exactly the unfinished jobs
   standby     an origin and its failover mirror under faults: a promotion yields a state that the origin had
   chains      jobs pass between queues during outages: their failover mirrors hold every job, and catch up
   resends     a client's node resends while leaders die, pause and move: each publish is stored once, in order
