@@ -2,6 +2,7 @@ package io.penstock.broker.leafnode;
 
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.client.SubscriptionMemory;
+import io.penstock.broker.route.InterestOrder;
 import io.penstock.broker.routing.LeafInterest;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -78,18 +79,16 @@ final class LeafFeed {
             return;
         }
         StringBuilder lines = new StringBuilder();
-        LeafInterest.Key key;
-        while ((key = changed.poll()) != null) {
-            tell(key, lines);
-        }
+        InterestOrder.drain(changed, told::containsKey, key -> tell(key, lines));
         pass(lines);
     }
 
-    private void tell(LeafInterest.Key key, StringBuilder lines) {
+    /** Returns false if the other side already knows the present weight. */
+    private boolean tell(LeafInterest.Key key, StringBuilder lines) {
         int weight = link.terms().rules().announces(key.pattern()) ? interest.weight(key, link) : 0;
         Integer known = weight == 0 ? told.remove(key) : told.put(key, weight);
         if (weight == (known == null ? 0 : known)) {
-            return;
+            return false;
         }
         if (weight == 0) {
             memory.release(ENTRY_BYTES);
@@ -97,7 +96,7 @@ final class LeafFeed {
             // A link that is told only a part would lose messages silently.
             told.remove(key);
             link.lane.loop.execute(() -> link.closeWithReason(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED));
-            return;
+            return true;
         }
         lines.append(weight == 0 ? "LS- " : "LS+ ").append(key.pattern());
         if (key.queue() != null) {
@@ -107,6 +106,7 @@ final class LeafFeed {
             }
         }
         lines.append("\r\n");
+        return true;
     }
 
     private void pass(StringBuilder lines) {

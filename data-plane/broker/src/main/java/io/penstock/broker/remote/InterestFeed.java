@@ -2,11 +2,11 @@ package io.penstock.broker.remote;
 
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.account.LocalRegistry;
+import io.penstock.broker.route.InterestOrder;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.transport.SocketConnection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -83,18 +83,8 @@ public abstract class InterestFeed {
         if (!open || connection.isClosing()) {
             return;
         }
-        Interest interest;
-        // Updates A to B to C skip B, which would remove A before adding C. After a skip, additions go first.
-        Set<Interest> last = null;
-        while ((interest = changed.poll()) != null) {
-            if (last != null && told.containsKey(view(interest))) {
-                last.add(interest);
-            } else if (!tell(interest) && last == null) {
-                last = new LinkedHashSet<>();
-            }
-        }
-        if (last != null) {
-            last.forEach(this::tell);
+        if (!changed.isEmpty()) {
+            InterestOrder.drain(changed, interest -> told.containsKey(view(interest)), this::tell);
         }
         flush();
     }
