@@ -4,6 +4,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Management;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.client.SubscriptionMemory;
+import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.routing.LeafInterest;
 import io.penstock.broker.routing.QueueRelay;
@@ -84,8 +85,7 @@ final class LeafSubscriptions {
                     LeafErrors.loop(terms.account().name()));
             return false;
         }
-        if (!Subjects.isValidPattern(pattern)
-                || (key.queue() != null && key.queue().charAt(0) == QueueRelay.MARK)) {
+        if (!Subjects.isValidPattern(pattern) || (key.queue() != null && isClusterQueue(key.queue()))) {
             return false;
         }
         if (!terms.rules().permitsInterest(pattern) && !isOwnReplyPrefix(pattern)) {
@@ -95,6 +95,11 @@ final class LeafSubscriptions {
             return false;
         }
         return !Management.isInbox(pattern) && !terms.rules().keeps(pattern);
+    }
+
+    /** Whether the name is one that only this cluster's own nodes may use. */
+    private static boolean isClusterQueue(String queue) {
+        return queue.charAt(0) == QueueRelay.MARK || queue.startsWith(MoveMark.QUEUE_PREFIX);
     }
 
     /** Permissions cannot name such a prefix in advance. One that is in use here is not the other side's own. */

@@ -64,6 +64,14 @@ class LeafMeshTest {
         watcher.until("LS- x q\r\n");
     }
 
+    @Test
+    void aLeafCannotAnnounceTheTargetOfAMove() throws Exception {
+        RawClient watcher = hub.leaf(0, "a", "w", "W");
+        RawClient edge = hub.leaf(0, "a", "e", "E");
+        edge.send("LS+ x _sys_penstock_move_S 1\r\nLS+ last\r\n");
+        assertThat(watcher.until("LS+ last\r\n")).doesNotContain("_sys_penstock_move_");
+    }
+
     /** LEA-02. The bounds are 12 standard deviations from the mean. */
     @Test
     void queueMembersBehindLeavesShareEvenly() throws Exception {
