@@ -22,14 +22,22 @@ class DistanceWindowsTest extends TestingFailover {
 
     /** The most bytes that pass in one round trip while M catches up. */
     private long copy(String config) {
-        var _ = east.send("$JS.API.STREAM.CREATE.M", "{'name':'M'," + config + "}");
+        return copy(config, "M");
+    }
+
+    private long copy(String config, String... names) {
+        for (String name : names) {
+            var _ = east.send("$JS.API.STREAM.CREATE." + name, "{'name':'" + name + "'," + config + "}");
+        }
         long most = 0;
         for (int trip = 0; trip < 300; trip++) {
             long before = regions.gateways.carriedBytes;
             regions.run(2 * TestingGateways.LATENCY);
             most = Math.max(most, regions.gateways.carriedBytes - before);
         }
-        assertThat(east.messages("M")).isEqualTo(west.messages("S"));
+        for (String name : names) {
+            assertThat(east.messages(name)).isEqualTo(west.messages("S"));
+        }
         return most;
     }
 
@@ -37,6 +45,19 @@ class DistanceWindowsTest extends TestingFailover {
     void aMirrorsWindowGrowsWithTheDistance() {
         fill(40);
         assertThat(copy("'mirror':{'name':'S'}")).isGreaterThan(9 * MIB);
+    }
+
+    @Test
+    void onlyOneMirrorOfAnAccountHasALargeWindow() {
+        fill(40);
+        assertThat(copy("'mirror':{'name':'S'}", "M", "N", "O")).isLessThan(28L * MIB);
+    }
+
+    @Test
+    void anIdleMirrorLeavesTheLargeWindowToTheNext() {
+        fill(40);
+        var _ = copy("'mirror':{'name':'S'}");
+        assertThat(copy("'mirror':{'name':'S'}", "N")).isGreaterThan(9 * MIB);
     }
 
     @Test

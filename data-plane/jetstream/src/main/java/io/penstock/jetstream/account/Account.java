@@ -7,6 +7,7 @@ import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.protocol.jetstream.StorageType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What all loops of a node share of one account. Any thread. */
@@ -24,6 +25,7 @@ public final class Account {
     private final StreamDirectory directory = new StreamDirectory();
     private final StorageLedger ledger = new StorageLedger();
     private final PublishWindow window = new PublishWindow(PublishWindow.ACCOUNT_BYTES);
+    private final Semaphore largeSourcingWindow = new Semaphore(1);
     private final SchemaThreads.Lane schemaLane = new SchemaThreads.Lane();
     private final Map<String, StreamLeaders.Receiver> receivers = new ConcurrentHashMap<>();
     private final MemoryLedger.Share memory;
@@ -84,6 +86,14 @@ public final class Account {
     /** What waits to be stored in the streams led here. */
     public PublishWindow window() {
         return window;
+    }
+
+    /**
+     * The permit to send a mirror or source more than its usual window. There is only one, because the windows of an
+     * account's copies add up in the output of a link that stalls.
+     */
+    public Semaphore largeSourcingWindow() {
+        return largeSourcingWindow;
     }
 
     SchemaThreads.Lane schemaLane() {

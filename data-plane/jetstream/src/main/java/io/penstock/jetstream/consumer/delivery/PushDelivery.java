@@ -53,6 +53,7 @@ final class PushDelivery {
     private long requestCovers;
     private long requestedAt;
     private final SendWindow sourcingLimit = new SendWindow(SOURCING_WINDOW, 2 * SOURCING_WINDOW);
+    private boolean hasLargeWindow;
 
     /** The earliest time at which the rate allows another message. */
     private long rateFree;
@@ -103,6 +104,7 @@ final class PushDelivery {
             heartbeatTimer.cancel();
             heartbeatTimer = null;
         }
+        releaseLargeWindow();
         active = false;
     }
 
@@ -129,6 +131,7 @@ final class PushDelivery {
     /** What is on its way will not be answered for: the receiver left, or the consumer was set back. */
     void forgetWindow() {
         sourcingLimit.reset();
+        releaseLargeWindow();
         onTheirWay = 0;
         requestSubject = "";
         requestCovers = 0;
@@ -206,7 +209,7 @@ final class PushDelivery {
         boolean sourcing = config.sourcing() || config.direct() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
         // Only half of the window is free in a round trip, so it needs twice what was sent since the request.
         sourcingLimit.answered(2 * (onTheirWay - requestCovers), context.loop().steady() - requestedAt);
-        window = Math.min(window * 2, sourcing ? sourcingLimit.size() : WINDOW_LIMIT);
+        window = Math.min(window * 2, sourcing ? sourcingWindow() : WINDOW_LIMIT);
         onTheirWay = Math.max(0, onTheirWay - requestCovers);
         requestSubject = "";
         requestCovers = 0;
@@ -218,6 +221,24 @@ final class PushDelivery {
         return true;
     }
 
+    /** Returns the most that a mirror or source may have in flight now, and takes or releases the account's permit. */
+    private long sourcingWindow() {
+        if (sourcingLimit.size() == SOURCING_WINDOW) {
+            releaseLargeWindow();
+        } else if (!hasLargeWindow) {
+            hasLargeWindow = account.shared().largeSourcingWindow().tryAcquire();
+        }
+        return hasLargeWindow ? sourcingLimit.size() : SOURCING_WINDOW;
+    }
+
+    private void releaseLargeWindow() {
+        if (hasLargeWindow) {
+            hasLargeWindow = false;
+            window = Math.min(window, SOURCING_WINDOW);
+            account.shared().largeSourcingWindow().release();
+        }
+    }
+
     private void heartbeat() {
         assert OnLoop.check(context.loop());
         heartbeatTimer = null;
@@ -227,10 +248,13 @@ final class PushDelivery {
         if (now >= due) {
             lastSent = now;
             due = now + pause;
+            if (requestSubject.isEmpty()) {
+                releaseLargeWindow();
+            }
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
                 outlet.status(authority, subject, null, Outgoing.idleHeartbeat(progress.live(), stalled));
-                if (requestSubject.isEmpty() && awaitsAcks(1)) {
+                if (requestSubject.isEmpty() && (onTheirWay > window || awaitsAcks(1))) {
                     requestAnswer();
                 }
             }
