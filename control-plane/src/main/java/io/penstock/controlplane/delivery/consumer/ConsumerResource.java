@@ -1,6 +1,7 @@
 package io.penstock.controlplane.delivery.consumer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -19,6 +20,7 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.RequestTimes;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.support.problem.ProblemException;
@@ -94,6 +96,7 @@ public class ConsumerResource {
             String seq,
 
             @Doc("Goes on at the first message stored at or after this time, or else at the end.")
+            @JsonDeserialize(using = RequestTimes.NotBlank.class)
             Instant time,
 
             @Doc(

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -18,6 +19,7 @@ import jakarta.inject.Singleton;
 import jakarta.validation.ConstraintViolation;
 import jakarta.validation.Validator;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +42,7 @@ public class Bodies {
 
     @Inject
     public Bodies(ObjectMapper json, Validator validator) {
-        this.json = json;
+        this.json = json.copy().registerModule(new SimpleModule().addDeserializer(Instant.class, new RequestTimes()));
         this.validator = validator;
     }
 
