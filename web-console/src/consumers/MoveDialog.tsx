@@ -13,6 +13,7 @@ import { noteDone } from '../ui/done-notes';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Choice, Field } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
+import { Note } from '../ui/states';
 import { SequenceField, TimeField } from '../ui/TypedFields';
 import { type MoveTarget, useMove, useMovePreview } from './api';
 import type { Move } from './move-search';
@@ -37,12 +38,12 @@ function readTarget(choice: Move, text: string, clock: Clock): Reading<MoveTarge
 }
 
 /** A relative time counts from the moment it was entered. */
-const entry = (choice: Move, text = '') => ({ choice, text, now: Date.now() });
+const entry = (choice: Move, text = '') => ({ choice, text, now: Date.now(), passed: false });
 
 /** Shows what a move repeats, skips and removes, and then makes that move. */
 export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer; initial: Move; onClose: () => void }) {
   const { zone } = usePrefs();
-  const [{ choice, text, now }, setEntry] = useState(() => entry(initial));
+  const [{ choice, text, now, passed }, setEntry] = useState(() => entry(initial));
   const [name, setName] = useState('');
   const reading = readTarget(choice, text, { zone, now });
   const target = valueOf(reading);
@@ -58,15 +59,21 @@ export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer;
 
   const blocked = () => {
     if (!target) return field.error ?? 'Enter a time.';
-    if (!move) return 'The messages are not counted yet.';
+    if (!move || preview.isFetching) return 'The messages are not counted yet.';
     const confirmed = name.trim().normalize() === consumer.name.normalize();
     return removal && !confirmed ? `Type ${consumer.name} first.` : null;
   };
   const submit = () => {
     if (!move || !target) return;
     // The counted sequence is sent, so that messages which arrived since are not skipped unseen.
-    moving.mutate(choice === 'seq' ? target : { seq: move.seq }, {
-      onSuccess: () => {
+    const counted = { target: choice === 'seq' ? target : { seq: move.seq }, repeats: move.repeated !== '0' };
+    moving.mutate(counted, {
+      onSuccess: (outcome) => {
+        if (outcome === 'passed') {
+          setEntry((before) => ({ ...before, passed: true }));
+          void preview.refetch();
+          return;
+        }
         noteDone(`Consumer ${consumer.name} moved.`);
         onClose();
       },
@@ -102,6 +109,11 @@ export function MoveDialog({ consumer, initial, onClose }: { consumer: Consumer;
         <SequenceField label="Next sequence" optional help="Empty means the first unacknowledged message." {...field} />
       ) : null}
       <div className="stack" aria-live="polite">
+        {passed ? (
+          <Note tone="held" title="The consumer was not moved">
+            It had passed that position by itself, so the messages were counted again.
+          </Note>
+        ) : null}
         {move ? (
           <ImpactTable
             rows={[

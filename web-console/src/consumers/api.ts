@@ -26,6 +26,10 @@ export type MoveTarget = components['schemas']['ResetRequest'];
 
 const RESET = '/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/reset';
 
+async function countMove(consumer: Consumer, target: MoveTarget) {
+  return dryBody(await api.POST(RESET, { params: { path: pathOf(consumer), query: { dry_run: true } }, body: target }));
+}
+
 /** Counted once for each target, so that the figures do not change under the user's click. */
 export function useMovePreview(consumer: Consumer, target: MoveTarget | null) {
   const path = pathOf(consumer);
@@ -34,15 +38,19 @@ export function useMovePreview(consumer: Consumer, target: MoveTarget | null) {
     enabled: target !== null,
     gcTime: 0,
     staleTime: Infinity,
-    queryFn: async () =>
-      dryBody(await api.POST(RESET, { params: { path, query: { dry_run: true } }, body: target ?? {} })),
+    queryFn: () => countMove(consumer, target ?? {}),
   });
 }
 
+/** A working consumer can pass the target after the count. A move that was to repeat nothing is then left out. */
 export function useMove(consumer: Consumer) {
   return useWrite({
     changes: ['consumer', 'consumers', 'pending', 'stream'],
-    send: (target: MoveTarget, header) => api.POST(RESET, { params: { path: pathOf(consumer), header }, body: target }),
+    send: async ({ target, repeats }: { target: MoveTarget; repeats: boolean }, header) => {
+      if (!repeats && (await countMove(consumer, target)).move?.repeated !== '0') return 'passed';
+      await api.POST(RESET, { params: { path: pathOf(consumer), header }, body: target });
+      return 'moved';
+    },
   });
 }
 

@@ -44,6 +44,20 @@ it('asks for the name before a move that deletes messages', async () => {
   await expect.poll(() => moves).toEqual([{ seq: '4100' }]);
 });
 
+it('does not move back a consumer that has passed the counted end', async () => {
+  const { api, user, moves } = open('?move=end');
+  const move = { seq: '4100', repeated: '0', skipped: '0', exact: true };
+  api.amend('POST', /reset/, { move }, ({ query }) => 'dry_run' in query);
+  await screen.findByRole('row', { name: 'Goes on at sequence 4,100' });
+  api.amend('POST', /reset/, { move: { ...move, seq: '4172' } }, ({ query }) => 'dry_run' in query);
+  api.amend('POST', /reset/, { move: { ...move, repeated: '72' } }, ({ body }) => body.seq === '4100');
+  await user.click(screen.getByRole('button', { name: 'Move consumer' }));
+  await screen.findByText('The consumer was not moved');
+  await screen.findByRole('row', { name: 'Goes on at sequence 4,172' });
+  await user.click(screen.getByRole('button', { name: 'Move consumer' }));
+  await expect.poll(() => moves).toEqual([{ seq: '4172' }]);
+});
+
 it('drops the count of a time once its text cannot be read', async () => {
   const { user, previews, moves } = open('?move=time');
   await user.click(await screen.findByLabelText('From'));

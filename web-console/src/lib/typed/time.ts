@@ -136,7 +136,7 @@ export function readTime(typed: string, clock: Clock): Reading<string> {
   // A weekday alone does not say which week.
   const written = datePart === '' && rest !== text ? null : daysOf(datePart, clock);
   const time = timeOfDay(timePart);
-  if (!written || !time) return wrong(`${text} is not a time; write it like 2026-11-30 09:00, or in 2h.`);
+  if (!written || !time) return wrong(`${text} is not a time; write it like 2026-11-30 09:00, 2h ago, or in 2h.`);
   const days = written.filter(exists);
   const [day] = days;
   if (!day) return wrong(`${datePart} is not a day of the calendar.`);
