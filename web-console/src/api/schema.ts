@@ -2020,7 +2020,7 @@ export interface paths {
         };
         /**
          * Download a snapshot
-         * @description A ZIP file with `backup.json` and `stream.arc.s2`: unpack it into a folder for `nats stream restore`. It is streamed, and the connection is cut if the snapshot proves damaged. Audited.
+         * @description A ZIP file with `backup.json` and `stream.arc.s2`: unpack it into a folder for `nats backup restore stream`. It is streamed, and the connection is cut if the snapshot proves damaged. Audited.
          */
         get: operations["downloadSnapshot"];
         put?: never;

@@ -12,7 +12,7 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Writes a snapshot as a ZIP file of the folder that {@code nats stream restore} reads. It holds one chunk at a time. */
+/** Writes a snapshot as a ZIP file of the folder that {@code nats backup restore stream} reads, one chunk at a time. */
 final class BackupZip {
     private BackupZip() {}
 

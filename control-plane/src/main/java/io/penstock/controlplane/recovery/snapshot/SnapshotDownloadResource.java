@@ -67,7 +67,7 @@ public class SnapshotDownloadResource {
             id = "downloadSnapshot",
             summary = "Download a snapshot",
             description = "A ZIP file with `backup.json` and `stream.arc.s2`: unpack it into a folder for `nats "
-                    + "stream restore`. It is streamed, and the connection is cut if the snapshot proves "
+                    + "backup restore stream`. It is streamed, and the connection is cut if the snapshot proves "
                     + "damaged. Audited.")
     @Returns(media = "application/zip")
     public void download(@PathParam("account") String account, @PathParam("snapshot") String id) {

@@ -72,7 +72,7 @@ class Snapshots {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
                             "The stream has " + bytes + " bytes, and a snapshot takes at most " + maxStreamBytes
-                                    + ". Use nats stream backup, or a mirror.")
+                                    + ". Use nats backup stream, or a mirror.")
                     .param("limit", maxStreamBytes);
         }
     }
