@@ -28,8 +28,8 @@ import java.util.zip.CRC32C;
  * passes on what it heard, and what came here straight too is taken once. The two are told to be one by subject, reply
  * subject, headers, payload and {@link MoveMark}. Owned by the loop.
  *
- * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
- * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound. If the hold
+ * <p>A connection's earlier publishes may still be at the source. A direct publish therefore waits until its forwarded
+ * copy arrives or the source has caught up. Waiting publishes count against the stream's ingest bound. If the pause
  * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
  * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss. The log
  * tells the next leader which direct publishes went first; see {@link MoveArrival}. A leader that is {@link #untracked}
@@ -45,7 +45,7 @@ public final class ForwardedPublishes {
     /** The other side is not waited for any longer. */
     static final long LONGEST = 30_000_000_000L;
 
-    /** The hold ends when the source forwards nothing for this long, because it may have died. */
+    /** The pause ends when the source forwards nothing for this long, because it may have died. */
     private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
 
     /** The flags of a forwarded publish. */
@@ -64,16 +64,16 @@ public final class ForwardedPublishes {
     private final boolean regional;
 
     /** Direct publishes and the actions that wait for them, in order of arrival. */
-    private final SequencedSet<Runnable> held = new LinkedHashSet<>();
+    private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
 
-    private final Map<Long, ArrayDeque<PublishCommand>> heldByHash = new HashMap<>();
+    private final Map<Long, ArrayDeque<PublishCommand>> waitingByHash = new HashMap<>();
 
-    /** Null unless direct publishes are held. */
-    private GroupLoop.Timer holdTimeout;
+    /** Null unless direct publishes are paused. */
+    private GroupLoop.Timer pauseTimeout;
 
     private GroupLoop.Timer end;
 
-    /** Completes when the hold ends. */
+    /** Completes when the pause ends. */
     private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
     /** The marks of the direct publishes that found {@link #balance} full. */
@@ -141,74 +141,74 @@ public final class ForwardedPublishes {
         }
     }
 
-    /** Starts or extends the hold on direct publishes. */
-    void hold() {
-        if (holding()) {
-            holdTimeout.cancel();
+    /** Starts or extends the pause of direct publishes. */
+    void pause() {
+        if (isPaused()) {
+            pauseTimeout.cancel();
         } else {
             released = new CompletableFuture<>();
         }
-        holdTimeout = loop.schedule(MAX_SILENCE_NANOS, this::release);
+        pauseTimeout = loop.schedule(MAX_SILENCE_NANOS, this::release);
     }
 
-    boolean holding() {
-        return holdTimeout != null;
+    boolean isPaused() {
+        return pauseTimeout != null;
     }
 
-    /** Ends the hold and runs what it held. */
+    /** Ends the pause and runs what waits. */
     private void release() {
-        if (holding()) {
-            holdTimeout.cancel();
-            holdTimeout = null;
-            overtaken |= !sourceCaughtUp && !held.isEmpty();
-            heldByHash.values().forEach(copies -> copies.forEach(PublishCommand::goesAhead));
+        if (isPaused()) {
+            pauseTimeout.cancel();
+            pauseTimeout = null;
+            overtaken |= !sourceCaughtUp && !waiting.isEmpty();
+            waitingByHash.values().forEach(copies -> copies.forEach(PublishCommand::goesAhead));
             if (overtaken) {
                 log(Step.OVERTAKEN, 0);
             }
-            heldByHash.clear();
+            waitingByHash.clear();
             runReady();
             released.complete(null);
         }
     }
 
-    /** Runs the action when the hold has ended. */
-    void afterHold(Runnable action) {
+    /** Runs the action when the pause has ended. */
+    void afterPause(Runnable action) {
         var _ = released.thenRun(() -> loop.execute(action));
     }
 
-    /** Drops, without an answer, the held publishes that the source may still forward to the next leader. */
+    /** Drops, without an answer, the waiting publishes that the source may still forward to the next leader. */
     void dropCopies() {
-        heldByHash
+        waitingByHash
                 .values()
                 .forEach(copies -> copies.forEach(command -> {
-                    held.remove(command);
+                    waiting.remove(command);
                     command.drop();
                 }));
-        heldByHash.clear();
+        waitingByHash.clear();
     }
 
-    /** Runs the action after the publishes that are held now. */
-    void afterHeld(Runnable action) {
-        held.add(action);
+    /** Runs the action after the publishes that wait now. */
+    void afterWaiting(Runnable action) {
+        waiting.add(action);
         runReady();
     }
 
     private void runReady() {
-        while (!held.isEmpty() && !(holding() && held.getFirst() instanceof PublishCommand)) {
-            held.removeFirst().run();
+        while (!waiting.isEmpty() && !(isPaused() && waiting.getFirst() instanceof PublishCommand)) {
+            waiting.removeFirst().run();
         }
     }
 
-    /** Lets a direct publish pass, holds it, or drops it because its forwarded copy came first. */
+    /** Lets a direct publish pass or wait, or drops it because its forwarded copy came first. */
     Progress admit(PublishCommand command) {
-        overtaken |= !sourceCaughtUp && !holding();
+        overtaken |= !sourceCaughtUp && !isPaused();
         if (regional || command.numbered() != null) {
-            if (holding()) {
-                held.add(command);
+            if (isPaused()) {
+                waiting.add(command);
             } else if (overtaken) {
                 log(Step.OVERTAKEN, 0);
             }
-            return holding() ? Progress.WAIT : Progress.PASS;
+            return isPaused() ? Progress.WAIT : Progress.PASS;
         }
         long hash = hash(command);
         if (balance.size() >= MOST && !balance.containsKey(hash)) {
@@ -221,7 +221,7 @@ public final class ForwardedPublishes {
             command.drop();
             return Progress.DONE;
         }
-        if (!holding()) {
+        if (!isPaused()) {
             command.goesAhead();
             return Progress.PASS;
         }
@@ -229,15 +229,15 @@ public final class ForwardedPublishes {
         if (command.batch() != null && command.batch().sequence() <= 1) {
             return Progress.PASS;
         }
-        held.add(command);
-        heldByHash.computeIfAbsent(hash, _ -> new ArrayDeque<>(1)).add(command);
+        waiting.add(command);
+        waitingByHash.computeIfAbsent(hash, _ -> new ArrayDeque<>(1)).add(command);
         return Progress.WAIT;
     }
 
-    /** Whether a forwarded publish is new here. If its direct copy is held, that one runs in its place. */
+    /** Whether a forwarded publish is new here. If its direct copy waits, that one runs in its place. */
     private boolean isNew(PublishCommand forwarded) {
         long hash = hash(forwarded);
-        ArrayDeque<PublishCommand> copies = heldByHash.get(hash);
+        ArrayDeque<PublishCommand> copies = waitingByHash.get(hash);
         // A publish with the mark of an uncounted direct one is taken for a copy.
         boolean uncounted = uncountedMarks.contains(forwarded.moveMark())
                 && (copies != null || forwarded.moveMark() != MoveMark.NONE)
@@ -251,9 +251,9 @@ public final class ForwardedPublishes {
         }
         PublishCommand direct = copies.remove();
         if (copies.isEmpty()) {
-            heldByHash.remove(hash);
+            waitingByHash.remove(hash);
         }
-        held.remove(direct);
+        waiting.remove(direct);
         direct.run();
         runReady();
         return false;
@@ -340,8 +340,8 @@ public final class ForwardedPublishes {
         if (last || (caughtUp && !regional)) {
             sourceCaughtUp = true;
             release();
-        } else if (holding()) {
-            hold();
+        } else if (isPaused()) {
+            pause();
         }
         if (last) {
             end.cancel();

@@ -72,7 +72,7 @@ final class PublishPipeline {
     private List<String> remainingSubjects;
 
     /** What waits for news of a standby's region, within the ingest bound; null unless the stream is in doubt. */
-    private List<Runnable> held;
+    private List<Runnable> awaitingRegion;
 
     private long lastPauseEnd;
     private boolean closed;
@@ -81,7 +81,7 @@ final class PublishPipeline {
         this.writer = writer;
         this.ownership = ownership;
         this.loop = writer.group().loop();
-        this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.heldBytes());
+        this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.waitingBytes());
         this.batches = new OpenBatches(writer, loop);
         this.fastBatches = new FastBatches(writer, loop);
         if (writer.machine().features().schemas().exists()) {
@@ -143,7 +143,7 @@ final class PublishPipeline {
             command.resumeAt(stage.next());
             progress = switch (stage) {
                 case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
-                case SCHEMA -> isInDoubt() ? hold(command) : checkSchema(command);
+                case SCHEMA -> isInDoubt() ? awaitRegion(command) : checkSchema(command);
                 case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
                 case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
                 case STORE -> isSuperseded(command) ? miss(command) : store(command);
@@ -183,28 +183,28 @@ final class PublishPipeline {
     /** After a pause of this node, queued publishes can run before the control loop puts the stream in doubt. */
     private boolean isInDoubt() {
         // Only a stream that has had a standby records its deletions.
-        if (held == null && !closed && writer.machine().features().deletions().exists()) {
+        if (awaitingRegion == null && !closed && writer.machine().features().deletions().exists()) {
             RegionWatch watch = writer.account().node().regionWatch();
             if (watch.isOverdue(loop.steady())) {
-                held = new ArrayList<>();
+                awaitingRegion = new ArrayList<>();
                 loop.schedule(PAUSE_CHECK_NANOS, this::regionsChanged);
             } else if (watch.lastPauseEnd() != lastPauseEnd) {
                 lastPauseEnd = watch.lastPauseEnd();
                 regionsChanged();
             }
         }
-        return held != null;
+        return awaitingRegion != null;
     }
 
-    private Progress hold(PublishCommand command) {
+    private Progress awaitRegion(PublishCommand command) {
         command.resumeAt(Stage.SCHEMA);
-        held.add(command);
+        awaitingRegion.add(command);
         return Progress.WAIT;
     }
 
-    private void releaseHeld() {
-        List<Runnable> released = held;
-        held = null;
+    private void releaseAwaitingRegion() {
+        List<Runnable> released = awaitingRegion;
+        awaitingRegion = null;
         if (released != null) {
             released.forEach(Runnable::run);
         }
@@ -282,10 +282,10 @@ final class PublishPipeline {
         }
     }
 
-    /** Call once the stream has left this leader. Publishes that are held or wait for a check are forwarded or given up. */
+    /** Call once the stream has left this leader. Publishes that wait for a region or a check are forwarded or given up. */
     void close() {
         closed = true;
-        releaseHeld();
+        releaseAwaitingRegion();
         if (gate != null) {
             gate.close();
         }
@@ -362,7 +362,7 @@ final class PublishPipeline {
             writer.group().loopContext().defer(this::joinMoveQueue);
         }
         if (imported) {
-            arrival.hold();
+            arrival.pause();
         }
     }
 
@@ -397,7 +397,7 @@ final class PublishPipeline {
     }
 
     boolean awaitsForwarded() {
-        return arrival != null && arrival.holding();
+        return arrival != null && arrival.isPaused();
     }
 
     private void endArrival() {
@@ -441,9 +441,9 @@ final class PublishPipeline {
                 || remote.formerNames().isTaken(config);
         remainingSubjects = tooLate && standing.successor() != null ? standing.subjects() : null;
         if (closed || !standing.inDoubt()) {
-            releaseHeld();
-        } else if (held == null) {
-            held = new ArrayList<>();
+            releaseAwaitingRegion();
+        } else if (awaitingRegion == null) {
+            awaitingRegion = new ArrayList<>();
         }
     }
 
@@ -505,24 +505,24 @@ final class PublishPipeline {
         if (arrival == null) {
             afterArrived(action);
         } else {
-            arrival.afterHeld(() -> afterArrived(action));
+            arrival.afterWaiting(() -> afterArrived(action));
         }
     }
 
     private void afterArrived(Runnable action) {
-        if (held != null && !held.isEmpty()) {
-            held.add(() -> afterArrived(action));
+        if (awaitingRegion != null && !awaitingRegion.isEmpty()) {
+            awaitingRegion.add(() -> afterArrived(action));
         } else if (gate == null) {
             afterChecked(action);
         } else {
-            gate.afterHeld(() -> afterChecked(action));
+            gate.afterWaiting(() -> afterChecked(action));
         }
     }
 
     /** See {@link StreamLeader#settle}. */
     void settle(Runnable action) {
         if (awaitsForwarded()) {
-            arrival.afterHold(() -> settle(action));
+            arrival.afterPause(() -> settle(action));
             return;
         }
         if (gate == null) {
@@ -535,7 +535,7 @@ final class PublishPipeline {
                 afterChecked(action);
             }
         };
-        gate.afterHeld(once);
+        gate.afterWaiting(once);
         var _ = loop.schedule(MAX_SETTLE_NANOS, once);
     }
 

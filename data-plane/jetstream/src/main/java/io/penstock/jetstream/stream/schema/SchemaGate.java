@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Holds a stream's publishes while a schema thread checks them, and releases them in their order. They stay charged to
+ * Queues a stream's publishes while a schema thread checks them, and releases them in their order. They stay charged to
  * the stream's ingest, which bounds the queue. Owned by the loop, except for {@link #checkSlice}.
  */
 public final class SchemaGate {
@@ -38,7 +38,7 @@ public final class SchemaGate {
     private final GroupLoop loop;
     private final boolean keyValue;
     private final Violations violations;
-    private final ArrayDeque<Entry> held = new ArrayDeque<>();
+    private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
     private final ArrayDeque<Barrier> barriers = new ArrayDeque<>();
     private final Queue<Entry> unchecked = new ConcurrentLinkedQueue<>();
     private final SchemaThreads.Job job = this::checkSlice;
@@ -52,7 +52,7 @@ public final class SchemaGate {
     private Entry underWay;
 
     private long released;
-    private long heldBytes;
+    private long waitingBytes;
     private boolean submitDue;
 
     public SchemaGate(AccountContext account, StreamMachine machine) {
@@ -88,7 +88,7 @@ public final class SchemaGate {
 
     /** Whether the message may go on at once. Otherwise it is run again after its check. */
     public boolean passes(GatedPublish message) {
-        if (checker == null && held.isEmpty()) {
+        if (checker == null && waiting.isEmpty()) {
             return true;
         }
         if (checker != null && machine.config().allowMsgSchedules() && header(message, "Nats-Schedule") != null) {
@@ -97,8 +97,8 @@ public final class SchemaGate {
                     .error());
         }
         Entry entry = new Entry(message);
-        held.add(entry);
-        heldBytes += message.cost();
+        waiting.add(entry);
+        waitingBytes += message.cost();
         unchecked.add(entry);
         if (!submitDue) {
             // The thread is woken once for all publishes that are queued on the loop.
@@ -169,8 +169,8 @@ public final class SchemaGate {
     }
 
     private void release(int count) {
-        for (int i = 0; i < count && !held.isEmpty(); i++) {
-            Entry entry = held.element();
+        for (int i = 0; i < count && !waiting.isEmpty(); i++) {
+            Entry entry = waiting.element();
             if (!entry.message.isOnlyTraced()) {
                 violations.count(entry.message.subject(), entry.outcome);
             }
@@ -182,8 +182,8 @@ public final class SchemaGate {
     }
 
     private void releaseFirst() {
-        GatedPublish message = held.remove().message;
-        heldBytes -= message.cost();
+        GatedPublish message = waiting.remove().message;
+        waitingBytes -= message.cost();
         released++;
         message.run();
         while (!barriers.isEmpty() && barriers.element().position() <= released) {
@@ -191,17 +191,17 @@ public final class SchemaGate {
         }
     }
 
-    /** Runs this when the messages that are held now have been released. */
-    public void afterHeld(Runnable action) {
-        if (held.isEmpty()) {
+    /** Runs this when the messages that wait now have been released. */
+    public void afterWaiting(Runnable action) {
+        if (waiting.isEmpty()) {
             action.run();
         } else {
-            barriers.add(new Barrier(released + held.size(), action));
+            barriers.add(new Barrier(released + waiting.size(), action));
         }
     }
 
-    public long heldBytes() {
-        return heldBytes;
+    public long waitingBytes() {
+        return waitingBytes;
     }
 
     /** Releases all messages unchecked. Call only once this leader can never store one again. */
@@ -210,7 +210,7 @@ public final class SchemaGate {
         replace(null);
         unchecked.clear();
         violations.close();
-        while (!held.isEmpty()) {
+        while (!waiting.isEmpty()) {
             releaseFirst();
         }
     }
