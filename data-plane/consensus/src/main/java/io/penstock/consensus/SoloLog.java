@@ -162,6 +162,7 @@ public final class SoloLog implements ReplicatedLog {
 
     private void append(
             long timestampNanos, byte[] entry, ByteBuffer[] parts, int length, Object attachment, boolean async) {
+        assert loop.inLoop() : "propose is called off the group's loop";
         if (length > MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("entry of " + length + " bytes; the most is " + MAX_ENTRY_BYTES);
         }

@@ -179,6 +179,7 @@ public final class ArchiveMap implements OptionalState {
     }
 
     /** Asserts that the totals agree with the objects, and returns true. */
+    @Override
     public boolean checkInvariants() {
         assert objects.isEmpty() || objects.lastKey() <= lastSequence : "an object ends after the archive";
         assert !objects.isEmpty() || (writtenBytes == 0 && objectsHash == 0) : "a removed object is still counted";

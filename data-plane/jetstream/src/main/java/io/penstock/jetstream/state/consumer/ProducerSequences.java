@@ -84,6 +84,13 @@ public final class ProducerSequences implements OptionalState {
     }
 
     @Override
+    public boolean checkInvariants() {
+        assert byProducer.size() == byTime.size() : "the two indexes of producers differ";
+        assert byProducer.size() <= MOST_PRODUCERS : byProducer.size() + " producers are kept";
+        return true;
+    }
+
+    @Override
     public long digest(long sum) {
         return sum * 31 + checksum;
     }

@@ -22,4 +22,9 @@ public interface OptionalState {
     default long encodedBytes() {
         return memoryBytes();
     }
+
+    /** Asserts what is true between two records, and returns true. Called only while the stream has this state. */
+    default boolean checkInvariants() {
+        return true;
+    }
 }

@@ -147,6 +147,7 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
     }
 
     /** Asserts that the indexes and totals agree between two records, and returns true. */
+    @Override
     public boolean checkInvariants() {
         assert byId.size() == sessions.size() + groups.size() : "session ids or names are not unique";
         assert groups.size() == members.size() : groups.size() + " shared groups, but members of " + members.size();

@@ -168,6 +168,13 @@ public final class RecentPublishes implements OptionalState {
     }
 
     @Override
+    public boolean checkInvariants() {
+        assert senders.size() <= MAX_SENDERS : senders.size() + " senders are kept";
+        assert bytes >= (long) senders.size() * (SENDER_BYTES + RUN_BYTES) : "a sender has no outcome";
+        return true;
+    }
+
+    @Override
     public long digest(long start) {
         long sum = start;
         for (long id : sortedIds()) {

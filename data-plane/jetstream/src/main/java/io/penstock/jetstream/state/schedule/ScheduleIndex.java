@@ -140,6 +140,12 @@ public final class ScheduleIndex implements OptionalState {
     }
 
     @Override
+    public boolean checkInvariants() {
+        assert bySequence.size() == byTime.size() : "the two indexes of schedules differ";
+        return true;
+    }
+
+    @Override
     public long digest(long sum) {
         return sum * 31 + checksum;
     }

@@ -98,6 +98,12 @@ public final class SourcePositions implements OptionalState {
     }
 
     @Override
+    public boolean checkInvariants() {
+        assert memoryBytes >= (long) byKey.size() * POSITION_BYTES : "a position is not counted";
+        return true;
+    }
+
+    @Override
     public long digest(long start) {
         long sum = start;
         for (SourcePosition position : byKey.values()) {
