@@ -8,6 +8,7 @@ import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.testing.ApiClient;
@@ -143,6 +144,17 @@ class ReconcileTest extends ApiTest {
 
         assertThat(tenant.api().get("/v1/accounts/" + account + "/jwt").text("jwt"))
                 .isEqualTo("jwt-of-" + account);
+    }
+
+    @Test
+    void aSignedJwtIsReadWithoutWaitingForTheNodes() {
+        Tenant tenant = Tenant.signedUp(base, "signedjwt");
+        String account = createUnsynced(tenant, "/v1/projects/" + tenant.project() + "/accounts");
+        bean(Tenancy.class)
+                .runAs(tenant.org(), _ -> bean(AccountRepository.class).findById(account).publicKey = "A" + account);
+
+        assertThat(tenant.api().get("/v1/accounts/" + account + "/jwt").status()).isEqualTo(200);
+        assertThat(accountService.account(account)).isNull();
     }
 
     @Test

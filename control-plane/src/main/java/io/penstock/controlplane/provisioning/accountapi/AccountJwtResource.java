@@ -48,8 +48,10 @@ public class AccountJwtResource {
     @Requires(Permission.SIGNING_KEYS_READ)
     @Endpoint(id = "getAccountJwt", summary = "Read the account's JWT")
     public AccountJwt get(@PathParam("account") String account) {
-        firstSync.await(account);
         String key = access.require(account, (_, row) -> row.publicKey);
+        if (key == null && firstSync.await(account)) {
+            key = access.require(account, (_, row) -> row.publicKey);
+        }
         String jwt = key == null ? null : accountService.accountJwt(caller.reason("account.read"), account);
         if (jwt == null) {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "The account's JWT is not signed yet.")
