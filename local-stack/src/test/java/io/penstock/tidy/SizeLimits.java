@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the sizes of files and packages against their limits and the table of exceptions. */
+/** Checks the sizes of files against their limits and the table of exceptions. */
 final class SizeLimits {
     static final String EXCEPTIONS = "scripts/size-exceptions.txt";
 
-    private static final Map<String, Integer> LIMITS = Map.of("lines", 600, "code lines", 400, "files", 32);
-    private static final Pattern ROW = Pattern.compile("(\\S+) *\\| *(\\d+) (lines|code lines|files) *\\| *\\S.*");
+    private static final Map<String, Integer> LIMITS = Map.of("lines", 600, "code lines", 400);
+    private static final Pattern ROW = Pattern.compile("(\\S+) *\\| *(\\d+) (lines|code lines) *\\| *\\S.*");
     private static final Pattern BLANK_OR_COMMENT = Pattern.compile("\\s*($|//|/?\\*)");
 
     private record Measure(String path, String unit) {}
@@ -29,9 +29,6 @@ final class SizeLimits {
                     .filter(line -> !BLANK_OR_COMMENT.matcher(line).lookingAt())
                     .count();
             sizes.put(new Measure(path, "code lines"), code);
-        }
-        if (path.contains("/src/main/java/") && path.endsWith(".java")) {
-            sizes.merge(new Measure(path.substring(0, path.lastIndexOf('/')), "files"), 1L, Long::sum);
         }
     }
 

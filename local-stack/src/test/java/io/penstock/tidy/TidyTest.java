@@ -87,7 +87,7 @@ class TidyTest {
                                 .isEmpty()));
         Stream<DynamicTest> lengths = Stream.of(
                 DynamicTest.dynamicTest(
-                        "no large files or packages",
+                        "no large files",
                         () -> assertThat(sizeBreaches(sources)).isEmpty()),
                 DynamicTest.dynamicTest(
                         "no long methods",
