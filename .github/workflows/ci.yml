@@ -33,14 +33,16 @@ jobs:
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: |
-          suites=$(./penstock test all --list | jq -Rnc '[inputs]')
+          # The kubelets of two parts need cgroup v1, which GitHub's runners lack.
+          parts=$(sed -n 's/^prove_\([a-z]*\)() .*/deploy:\1/p' tests/deploy/*.sh | grep -vxE 'deploy:(kubernetes|zones)')
+          suites=$({ ./penstock test all --list | grep -vx deploy; echo "$parts"; } | jq -Rnc '[inputs]')
           echo "suites=$suites" >>"$GITHUB_OUTPUT"
 
   test:
     name: ${{ matrix.suite }}
     needs: plan
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.suite == 'deploy' && 360 || 120 }}
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -74,7 +76,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ matrix.suite }}-${{ github.run_attempt }}
+          name: logs-${{ strategy.job-index }}-${{ github.run_attempt }}
           path: |
             target/test-logs
             tests/e2e/test-results
