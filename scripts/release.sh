@@ -2,6 +2,7 @@
 # Sourced by ./penstock: cuts a release, or begins the next one.
 
 UPGRADE_PAGE=docs/operations/upgrade.md
+NEW_TAG=
 
 release_help() {
   cat <<'HELP'
@@ -35,6 +36,7 @@ cut_release() {
   sed -i "s/^| $version | not yet released |/| $version | \`v$version\` |/" "$UPGRADE_PAGE"
   git commit -qam "Release $version" -m "Programs and packages built from this commit report $version."
   git tag -am "Penstock $version" "v$version"
+  NEW_TAG=v$version
   commit=$(git rev-parse --short=8 HEAD)
   sed -i "s/^## $version ($today)/## $version ($today, commit \`$commit\`)/" CHANGELOG.md
   sed -i "s/^| $version | \`v$version\` |/| $version | \`$commit\` |/" "$UPGRADE_PAGE"
@@ -45,13 +47,19 @@ cut_release() {
 # $1: the present version; $2: the next one.
 begin_release() {
   [[ $1 != *-SNAPSHOT ]] || die "${1%-SNAPSHOT} is not released yet. Run ./penstock release first."
-  [[ $2 =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || die "--next takes a version such as 1.2.0, not \"$2\"."
+  [[ $2 =~ ^(0|[1-9][0-9]*)(\.(0|[1-9][0-9]*)){2}$ ]] || die "--next takes a version such as 1.2.0, not \"$2\"."
   printf '%s\n' "$1" "$2" | sort -C -u -V || die "the next version must be above $1."
   set_version "$1" "$2-SNAPSHOT"
   sed -i "s/^## $1 (/## $2 (unreleased)\n\n&/" CHANGELOG.md
   sed -i "/^| $1 | /{p;s/^|[^|]*|[^|]*|/| $2 | not yet released |/;}" "$UPGRADE_PAGE"
   git commit -qam "Begin $2" -m "Later builds must not report the released version $1."
   say "The version is now $2-SNAPSHOT."
+}
+
+# Takes back what a failed run has changed, so that it can be repeated. $1: the commit at which the tree was clean.
+undo_release() {
+  [ -z "$NEW_TAG" ] || git tag -d "$NEW_TAG" >/dev/null
+  git reset -q --hard "$1"
 }
 
 run_release() {
@@ -66,6 +74,10 @@ run_release() {
   cd "$ROOT" || exit
   [ -e .git ] || die "a release needs a git clone."
   [ -z "$(git status --porcelain)" ] || die "commit or remove your changes first; git status lists them."
+  [ "$(git branch --show-current)" = main ] || die "releases are made on the branch main."
   git var GIT_COMMITTER_IDENT >/dev/null || die "git needs user.name and user.email to commit."
+  # shellcheck disable=SC2064 # the commit is the one before the release
+  trap "undo_release $(git rev-parse HEAD)" EXIT
   "$action" "$(pom_value version)" "${2:-}"
+  trap - EXIT
 }

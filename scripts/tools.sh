@@ -19,8 +19,8 @@ install_go_tools() {
     return 0
   fi
   need_go
-  GOBIN=$TOOL_BIN step "Installing nats-server $NATS_SERVER_VERSION" "$GO" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION"
-  GOBIN=$TOOL_BIN step "Installing the nats CLI $NATS_CLI_VERSION" "$GO" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION"
+  GOBIN=$TOOL_BIN step "Compiling nats-server $NATS_SERVER_VERSION (some minutes, once)" "$GO" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION"
+  GOBIN=$TOOL_BIN step "Compiling the nats CLI $NATS_CLI_VERSION (some minutes, once)" "$GO" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION"
 }
 
 install_nsc() {

@@ -17,7 +17,7 @@ class LauncherTest {
             mkdir -p docs/operations
             echo '| 9.1.0 | not yet released | 16 |' >docs/operations/upgrade.md
             echo '## 9.1.0 (unreleased)' >CHANGELOG.md
-            git init -q; git config user.name Test; git config user.email test@example.com
+            git init -qb main; git config user.name Test; git config user.email test@example.com
             git add .; git commit -qm Start
             """;
 
@@ -79,6 +79,29 @@ class LauncherTest {
     void releaseRefusesUncommittedChanges() throws Exception {
         assertThat(run(CLONE + "echo more >>CHANGELOG.md; ./penstock release", 1))
                 .contains("commit or remove your changes");
+    }
+
+    @Test
+    void releaseRefusesAnotherBranch() throws Exception {
+        assertThat(run(CLONE + "git switch -qc feature; ./penstock release", 1)).contains("on the branch main");
+    }
+
+    @Test
+    void aReleaseWhoseSecondCommitFailedCanBeRepeated() throws Exception {
+        run(CLONE + """
+                mkdir -p .git/hooks
+                printf '#!/bin/sh\\ntest -z "$(git tag)"' | install /dev/stdin .git/hooks/pre-commit
+                ./penstock release
+                """, 1);
+
+        assertThat(inClone("git status --porcelain; git tag; git log --format=%s", 0))
+                .isEqualTo("Start\n");
+        inClone("rm .git/hooks/pre-commit; ./penstock release", 0);
+    }
+
+    @Test
+    void helpWorksBeforeTheFirstBuild() throws Exception {
+        assertThat(run(CLONE + "./penstock drill --help", 0)).contains("after the first ./penstock up");
     }
 
     private String inClone(String script, int exitCode) throws Exception {
