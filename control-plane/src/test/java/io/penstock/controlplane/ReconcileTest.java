@@ -153,7 +153,8 @@ class ReconcileTest extends ApiTest {
         bean(Tenancy.class)
                 .runAs(tenant.org(), _ -> bean(AccountRepository.class).findById(account).publicKey = "A" + account);
 
-        assertThat(tenant.api().get("/v1/accounts/" + account + "/jwt").status()).isEqualTo(200);
+        assertThat(tenant.api().get("/v1/accounts/" + account + "/jwt").status())
+                .isEqualTo(200);
         assertThat(accountService.account(account)).isNull();
     }
 

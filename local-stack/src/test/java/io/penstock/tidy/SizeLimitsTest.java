@@ -20,9 +20,7 @@ class SizeLimitsTest {
         add(601, 401);
 
         assertThat(limits.breaches(List.of())).hasSize(2);
-        assertThat(limits.breaches(List.of(
-                        "A.java | 601 lines | why",
-                        "a.ts | 401 code lines | why")))
+        assertThat(limits.breaches(List.of("A.java | 601 lines | why", "a.ts | 401 code lines | why")))
                 .isEmpty();
     }
 

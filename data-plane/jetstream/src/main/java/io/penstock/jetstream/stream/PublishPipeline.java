@@ -183,7 +183,9 @@ final class PublishPipeline {
     /** After a pause of this node, queued publishes can run before the control loop puts the stream in doubt. */
     private boolean isInDoubt() {
         // Only a stream that has had a standby records its deletions.
-        if (awaitingRegion == null && !closed && writer.machine().features().deletions().exists()) {
+        if (awaitingRegion == null
+                && !closed
+                && writer.machine().features().deletions().exists()) {
             RegionWatch watch = writer.account().node().regionWatch();
             if (watch.isOverdue(loop.steady())) {
                 awaitingRegion = new ArrayList<>();
