@@ -1,10 +1,26 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { randomInt } from 'node:crypto';
+import { createServer } from 'node:net';
+
+/** Outgoing connections get ports from 32768 on, so they cannot take these before a server listens. */
+const FIRST = 10_100;
+const END = 12_000;
+
+let next = randomInt(FIRST, END);
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
+}
 
 export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  const ports: number[] = [];
+  for (let tried = 0; ports.length < count; tried++) {
+    if (tried === END - FIRST) throw new Error(`No ${count} ports are free from ${FIRST} to ${END}.`);
+    const port = next;
+    next = port + 1 === END ? FIRST : port + 1;
+    if (await isFree(port)) ports.push(port);
+  }
   return ports;
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.penstock.controlplane.tenants.plan.Entitlement;
 import io.penstock.controlplane.testing.PostgresResource;
+import io.penstock.testkit.ServerProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -41,6 +42,7 @@ class MigrationTest {
     @Test
     void tenantOfTheFirstVersionKeepsEverythingAndIsSentToTheBrokerAgain() throws Exception {
         try (EmbeddedPostgres database = EmbeddedPostgres.builder()
+                        .setPort(ServerProcess.freePort())
                         .setPGStartupWait(Duration.ofMinutes(2))
                         .start();
                 Connection admin = database.getPostgresDatabase().getConnection();

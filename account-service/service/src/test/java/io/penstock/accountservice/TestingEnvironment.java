@@ -2,6 +2,7 @@ package io.penstock.accountservice;
 
 import io.penstock.claims.TestingNatsServer;
 import io.penstock.testkit.PgBouncer;
+import io.penstock.testkit.ServerProcess;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -79,6 +80,7 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
             operatorSecret = new byte[32];
             new SecureRandom().nextBytes(operatorSecret);
             postgres = EmbeddedPostgres.builder()
+                    .setPort(ServerProcess.freePort())
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .setServerConfig("shared_buffers", "16MB")
                     .setServerConfig("max_connections", "40")

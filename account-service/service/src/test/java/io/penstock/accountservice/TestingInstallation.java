@@ -48,7 +48,10 @@ final class TestingInstallation implements AutoCloseable {
 
     TestingInstallation(Path folder) throws IOException {
         this.folder = folder;
-        this.postgres = EmbeddedPostgres.builder().setPGStartupWait(LIMIT).start();
+        this.postgres = EmbeddedPostgres.builder()
+                .setPort(ServerProcess.freePort())
+                .setPGStartupWait(LIMIT)
+                .start();
     }
 
     static String newSecret() {

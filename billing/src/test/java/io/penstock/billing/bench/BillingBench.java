@@ -12,6 +12,7 @@ import io.penstock.billing.metering.TestingUsageReporter;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.subscription.MonthClose;
 import io.penstock.claims.TestingNatsServer;
+import io.penstock.testkit.ServerProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -126,6 +127,7 @@ class BillingBench {
 
     private static EmbeddedPostgres startPostgres() throws IOException {
         return EmbeddedPostgres.builder()
+                .setPort(ServerProcess.freePort())
                 .setPGStartupWait(Duration.ofMinutes(2))
                 .setServerConfig("fsync", "on")
                 .setServerConfig("synchronous_commit", "on")

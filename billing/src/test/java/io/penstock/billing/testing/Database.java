@@ -1,6 +1,7 @@
 package io.penstock.billing.testing;
 
 import io.penstock.testkit.PgBouncer;
+import io.penstock.testkit.ServerProcess;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
     public Map<String, String> start() {
         try {
             postgres = EmbeddedPostgres.builder()
+                    .setPort(ServerProcess.freePort())
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
             try (Connection admin = postgres.getPostgresDatabase().getConnection();

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.testing;
 
 import io.penstock.claims.TestingNatsServer;
+import io.penstock.testkit.ServerProcess;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -69,7 +70,10 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
             Files.createDirectories(home.resolve("data/import"));
             Files.copy(sources.resolve("penstock-realm.json"), home.resolve("data/import/penstock-realm.json"));
             copy(sources.resolve("theme/penstock"), home.resolve("themes/penstock"));
-            database = EmbeddedPostgres.builder().setPGStartupWait(PATIENCE).start();
+            database = EmbeddedPostgres.builder()
+                    .setPort(ServerProcess.freePort())
+                    .setPGStartupWait(PATIENCE)
+                    .start();
             int port = freePort();
             int management = freePort();
             String url = "http://127.0.0.1:" + port;

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.testing;
 
 import io.penstock.testkit.PgBouncer;
+import io.penstock.testkit.ServerProcess;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class PostgresResource implements QuarkusTestResourceLifecycleManag
     public Map<String, String> start() {
         try {
             running = EmbeddedPostgres.builder()
+                    .setPort(ServerProcess.freePort())
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
             try (Connection admin = running.getPostgresDatabase().getConnection();

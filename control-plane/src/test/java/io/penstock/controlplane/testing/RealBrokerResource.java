@@ -84,6 +84,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             int servicePort = ServerProcess.freePort();
             nodePort = ServerProcess.freePort();
             database = EmbeddedPostgres.builder()
+                    .setPort(ServerProcess.freePort())
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
             accountService = startAccountService(folder, servicePort);
