@@ -60,6 +60,22 @@ class PersonTest extends ApiTest {
     }
 
     @Test
+    void aPasswordCanBeResetAgain() throws SQLException {
+        Person ines = person("again");
+        request(ines.email());
+        confirm(token(ines.email()), "the second password");
+        assertThat(mail(ines.email(), 2).getSubject()).contains("changed");
+        PostgresResource.force(
+                "update password_reset set last_sent_at = now() - interval '2 minutes' where directory_id = '"
+                        + ines.sub() + "'");
+
+        request(ines.email());
+        confirm(token(mail(ines.email(), 3)), "the third password");
+
+        assertThat(directory.isPassword(ines.sub(), "the third password")).isTrue();
+    }
+
+    @Test
     void answerTellsNothingAndUnknownAddressesGetNoMail() {
         Person ines = person("known");
         Answer known = request(ines.email());

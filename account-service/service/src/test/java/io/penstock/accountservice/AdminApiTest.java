@@ -20,6 +20,7 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
+import io.penstock.claims.UserLimits;
 import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.common.QuarkusTestResource;
@@ -252,6 +253,7 @@ class AdminApiTest {
                 .extracting(key -> key.scope().role())
                 .containsExactly("account-service", "operator");
         assertThat(system.signingKeys().getLast().key()).isEqualTo(claims.issuer());
+        assertThat(system.signingKeys().getLast().scope().template()).isEqualTo(UserLimits.UNLIMITED);
         String action = QuarkusTransaction.requiringNew()
                 .call(() -> sql.one(
                         "select action from account_service.audit_event where details like ?1",

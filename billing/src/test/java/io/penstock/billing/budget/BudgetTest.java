@@ -137,6 +137,19 @@ class BudgetTest extends BudgetTestBase {
     }
 
     @Test
+    void connectionChargesOfAProjectAreNotCredited() {
+        String form = "{\"name\":\"Team\",\"amount\":900,\"action\":\"stop_all\",\"project_id\":\"%s\"}";
+        api().post(org.path("/budgets"), form.formatted(org.projectId())).expect(201);
+        use(org.projectId(), clock.now(), "connections_max", 1000);
+        runEvaluator(Evaluation.PAUSE_IF_ALERTING.toSeconds());
+        runEvaluator(Evaluation.SETTLING.toSeconds());
+
+        assertThat(restrictions())
+                .containsExactly(new BudgetRestriction(org.projectId(), Action.STOP_ALL, "budget_exceeded"));
+        assertThat(creditBalance()).isZero();
+    }
+
+    @Test
     void spendingBeforeTheBudgetOrWhileItIsLiftedIsNotCredited() {
         send(1000 * GB);
         JsonNode budget = create(3000, "stop_all");

@@ -39,9 +39,12 @@ abstract class BudgetTestBase extends BillingTest {
     }
 
     void use(String projectId, Instant time, long bytes) {
+        use(projectId, time, "egress_bytes", bytes);
+    }
+
+    void use(String projectId, Instant time, String meter, long quantity) {
         transactions.tenant(org.id(), () -> {
-            writer.add(
-                    org.id(), org.accountId(), projectId, time, Usage.only("egress_bytes", BigInteger.valueOf(bytes)));
+            writer.add(org.id(), org.accountId(), projectId, time, Usage.only(meter, BigInteger.valueOf(quantity)));
             return null;
         });
     }

@@ -93,6 +93,18 @@ class GraphTest {
         assertThat(consumers.complete()).isTrue();
     }
 
+    @Test
+    void aListedConsumerKeepsTheHealthOfItsSample() {
+        var behind = Infos.stream("S", "{}", Infos.consumer("slow", "{'num_pending':5,'num_waiting':1}", null, 600));
+        var consumers = new CurrentConsumers(
+                Optional.of(Snapshots.between(Infos.sample(Infos.START, List.of(), behind), Optional.empty())));
+
+        consumers.add(
+                Infos.sample(Infos.START, List.of(), Infos.stream("S", "{}", Infos.consumer("slow", "{}", null, 0))));
+
+        assertThat(consumers.all().map(row -> row.health().reason())).containsExactly("behind");
+    }
+
     private void add(String name, String info) {
         StreamSample stream = Infos.stream(name, info);
         Sample sample = Infos.sample(Infos.START, List.of(), stream);
