@@ -56,10 +56,12 @@ begin_release() {
   say "The version is now $2-SNAPSHOT."
 }
 
-# Takes back what a failed run has changed, so that it can be repeated. $1: the commit at which the tree was clean.
+# Removes a failed run's tag and commits, and restores only the files that a release edits. $1: the commit before the run.
 undo_release() {
   [ -z "$NEW_TAG" ] || git tag -d "$NEW_TAG" >/dev/null
-  git reset -q --hard "$1"
+  git reset -q "$1"
+  git diff -z --name-only -- pom.xml '*/pom.xml' deploy/helm/penstock/Chart.yaml web-console/package{,-lock}.json CHANGELOG.md "$UPGRADE_PAGE" |
+    xargs -0 -r git checkout -q --
 }
 
 run_release() {

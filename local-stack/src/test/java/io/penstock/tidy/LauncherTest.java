@@ -100,6 +100,17 @@ class LauncherTest {
     }
 
     @Test
+    void aFailedReleaseKeepsAnEditMadeMeanwhile() throws Exception {
+        run(CLONE + """
+                mkdir -p .git/hooks
+                printf '#!/bin/sh\\necho edit >>scripts/tiers.txt; false' | install /dev/stdin .git/hooks/pre-commit
+                ./penstock release
+                """, 1);
+
+        assertThat(inClone("git status --porcelain", 0)).isEqualTo(" M scripts/tiers.txt\n");
+    }
+
+    @Test
     void helpWorksBeforeTheFirstBuild() throws Exception {
         assertThat(run(CLONE + "./penstock drill --help", 0)).contains("after the first ./penstock up");
     }
