@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
-/** Outgoing connections get ports from 32768 on, so they cannot take these before a server listens. */
+/** This range lies below Linux's ephemeral ports, so no outgoing connection takes a port before its server binds it. */
 const FIRST = 10_100;
 const END = 12_000;
 

@@ -27,7 +27,7 @@ final class ConnectionPool {
     static final int MAX_CREDENTIALS = 8192;
 
     private static final Duration RENEW_BEFORE = Duration.ofSeconds(60);
-    /** While the broker cannot be reached, each call tries again; it reuses the credential for this long. */
+    /** How long a credential that has not connected yet is reused for further attempts. */
     private static final Duration UNPROVEN_KEPT = Duration.ofSeconds(20);
 
     private static final Duration IDLE = Duration.ofMinutes(2);
