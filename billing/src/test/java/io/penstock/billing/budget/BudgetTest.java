@@ -140,7 +140,11 @@ class BudgetTest extends BudgetTestBase {
     void connectionChargesOfAProjectAreNotCredited() {
         String form = "{\"name\":\"Team\",\"amount\":900,\"action\":\"stop_all\",\"project_id\":\"%s\"}";
         api().post(org.path("/budgets"), form.formatted(org.projectId())).expect(201);
-        use(org.projectId(), clock.now(), "connections_max", 1000);
+        // Connections are charged at the 95th percentile, which ignores up to 37 hours of a month.
+        clock.moveTo(month.start().plus(48, HOURS));
+        for (int hour = 0; hour < 48; hour++) {
+            use(org.projectId(), month.start().plus(hour, HOURS), "connections_max", 1000);
+        }
         runEvaluator(Evaluation.PAUSE_IF_ALERTING.toSeconds());
         runEvaluator(Evaluation.SETTLING.toSeconds());
 
