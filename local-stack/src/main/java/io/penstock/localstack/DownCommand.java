@@ -41,6 +41,10 @@ final class DownCommand implements Callable<Integer> {
                 stopped++;
             }
         }
+        StackState.locked(folder.state(), state.ports(), current -> {
+            current.withoutEnded().save(folder.state());
+            return null;
+        });
         System.out.println(stopped == 0 ? "Nothing runs." : "Stopped. The data stays in " + folder.root() + ".");
         return 0;
     }

@@ -110,7 +110,7 @@ final class DrillCluster implements Cluster {
                         .equals(state.services().get(node.name())))
                 .toList();
         PrintStream silent = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        new Starter(stack, state, silent).startTogether(notStartedSince);
+        new Starter(stack, silent).startTogether(notStartedSince);
         nodes.stream().filter(state::runs).forEach(this::awaitReady);
         try {
             Files.delete(killedFile);

@@ -86,7 +86,7 @@ final class NodeCommand implements Callable<Integer> {
             }
             case START -> {
                 running.forEach(process -> signal("CONT", process));
-                new Starter(stack, state, System.out).startTogether(nodes);
+                new Starter(stack, System.out).startTogether(nodes);
             }
         }
     }

@@ -10,13 +10,16 @@ import io.penstock.localstack.service.Demo;
 import io.penstock.localstack.service.Service;
 import io.penstock.localstack.service.Stack;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -91,6 +94,24 @@ public record StackState(Ports ports, Map<String, Started> services) {
         Map<String, Started> all = new LinkedHashMap<>(services);
         all.put(service, started);
         return new StackState(ports, all);
+    }
+
+    StackState withoutEnded() {
+        Map<String, Started> running = new LinkedHashMap<>(services);
+        running.values().removeIf(started -> started.alive() == null);
+        return new StackState(ports, running);
+    }
+
+    /** Gives an action the stored processes with these ports. Other commands and threads wait until it returns. */
+    static synchronized <T> T locked(Path file, Ports ports, Function<StackState, T> action) {
+        Path lock = StackHome.create(file.getParent()).resolve("state.lock");
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.lock();
+            StackState stored = load(file);
+            return action.apply(new StackState(ports, stored == null ? Map.of() : stored.services()));
+        } catch (IOException e) {
+            throw new StackException(lock + " cannot be locked: " + e.getMessage(), e);
+        }
     }
 
     void save(Path file) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -30,12 +31,8 @@ final class Starter {
     private final Stack stack;
     private final PrintStream out;
 
-    /** Guarded by this: services start on threads of their own. */
-    private StackState state;
-
-    Starter(Stack stack, StackState state, PrintStream out) {
+    Starter(Stack stack, PrintStream out) {
         this.stack = stack;
-        this.state = state;
         this.out = out;
     }
 
@@ -84,8 +81,7 @@ final class Starter {
 
     /** Starts one service unless it runs, and waits for it. Returns whether it started the service. */
     private boolean start(Service service) {
-        Started known = known(service.name());
-        if (known != null && known.alive() != null) {
+        if (StackState.locked(stack.home().state(), stack.ports(), current -> current.runs(service))) {
             say("%-16s runs", service.name());
             return false;
         }
@@ -93,9 +89,12 @@ final class Starter {
         say("%-16s starting …", service.name());
         service.prepare();
         Path log = stack.home().log(service.name());
-        Process process = Detached.start(service.process(), log);
-        remember(service.name(), Started.of(process.toHandle(), log));
-        awaitReady(service, process, log, begin);
+        Optional<Process> process = launch(service, log);
+        if (process.isEmpty()) {
+            say("%-16s was started by another command", service.name());
+            return false;
+        }
+        awaitReady(service, process.get(), log, begin);
         service.afterStart();
         say("%-16s ready after %.1f s", service.name(), (System.nanoTime() - begin) / 1e9);
         return true;
@@ -120,13 +119,17 @@ final class Starter {
         }
     }
 
-    private synchronized Started known(String service) {
-        return state.services().get(service);
-    }
-
-    private synchronized void remember(String service, Started started) {
-        state = state.with(service, started);
-        state.save(stack.home().state());
+    /** Starts and records the service's process, unless another command has done so meanwhile. */
+    private Optional<Process> launch(Service service, Path log) {
+        Path file = stack.home().state();
+        return StackState.locked(file, stack.ports(), current -> {
+            if (current.runs(service)) {
+                return Optional.empty();
+            }
+            Process process = Detached.start(service.process(), log);
+            current.with(service.name(), Started.of(process.toHandle(), log)).save(file);
+            return Optional.of(process);
+        });
     }
 
     private synchronized void say(String format, Object... values) {

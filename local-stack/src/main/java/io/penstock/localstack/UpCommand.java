@@ -89,7 +89,7 @@ final class UpCommand implements Callable<Integer> {
         Preflight.check(root, folder, state);
         Stack stack = new Stack(root, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
         AdminSettings.write(stack);
-        Starter starter = new Starter(stack, state, System.out);
+        Starter starter = new Starter(stack, System.out);
         if (only != null) {
             starter.startTogether(stack.withNeeds(stack.service(only)));
             return 0;

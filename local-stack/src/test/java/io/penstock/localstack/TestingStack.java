@@ -22,7 +22,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -48,7 +47,7 @@ final class TestingStack implements AutoCloseable {
     TestingStack(Path folder) {
         StackHome home = StackHome.at(folder);
         stack = new Stack(CHECKOUT, home, Ports.random(1, 1), Secrets.loadOrCreate(home.secrets()));
-        starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
+        starter = new Starter(stack, System.out);
     }
 
     /** Unpacks the home that a release wrote, and returns its tenant's ids and API token. */

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  *
  * <pre>
  * HOME/state.json        what was started, with pids and ports
+ * HOME/state.lock        locked while a command changes state.json
  *      secrets.json      passwords and keys made at the first start (0600)
  *      plans.yaml        the plan catalogue, copied at the first start
  *      admin.properties  the settings of penstock-admin for this stack (0600)
