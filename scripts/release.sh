@@ -62,6 +62,7 @@ undo_release() {
   git reset -q "$1"
   git diff -z --name-only -- pom.xml '*/pom.xml' deploy/helm/penstock/Chart.yaml web-console/package{,-lock}.json CHANGELOG.md "$UPGRADE_PAGE" |
     xargs -0 -r git checkout -q --
+  say "The clone is as it was before this command."
 }
 
 run_release() {
@@ -78,6 +79,7 @@ run_release() {
   [ -z "$(git status --porcelain)" ] || die "commit or remove your changes first; git status lists them."
   [ "$(git branch --show-current)" = main ] || die "releases are made on the branch main."
   git var GIT_COMMITTER_IDENT >/dev/null || die "git needs user.name and user.email to commit."
+  git update-index --force-write-index || die "git cannot write its index (see above)."
   # shellcheck disable=SC2064 # the commit is the one before the release
   trap "undo_release $(git rev-parse HEAD)" EXIT
   "$action" "$(pom_value version)" "${2:-}"

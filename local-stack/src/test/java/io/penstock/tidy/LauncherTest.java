@@ -53,7 +53,7 @@ class LauncherTest {
                 """;
 
         run(withThreeGib + "need_space $UP_MIB", 0);
-        assertThat(run(withThreeGib + "need_space $TEST_MIB", 1)).contains("needs 4.7 GiB");
+        assertThat(run(withThreeGib + "need_space $TEST_MIB", 1)).contains("needs 4.8 GiB");
         run(withThreeGib + "touch \"$STACK_JAR\"; need_space $TEST_MIB", 0);
     }
 
@@ -84,6 +84,12 @@ class LauncherTest {
     @Test
     void releaseRefusesAnotherBranch() throws Exception {
         assertThat(run(CLONE + "git switch -qc feature; ./penstock release", 1)).contains("on the branch main");
+    }
+
+    @Test
+    void releaseEditsNothingWhileTheIndexIsLocked() throws Exception {
+        assertThat(run(CLONE + "touch .git/index.lock; ./penstock release", 1)).contains("cannot write its index");
+        assertThat(inClone("git status --porcelain", 0)).isEmpty();
     }
 
     @Test
