@@ -1,25 +1,70 @@
 package actions
 
 import (
-	"reflect"
+	"encoding/json"
 	"testing"
 
-	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
-func TestActionsCallOperationsOfTheDocument(t *testing.T) {
+func TestEveryAttributeOfAnActionReachesItsRequest(t *testing.T) {
 	doc, err := contract.Load()
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := kind.Values{"account": "a", "stream": "S", "consumer": "c", "stream_share": "s", "rate": int64(5), "seq": int64(7)}
-	for each, want := range map[*call]api.Object{redriveDeadLetters(): {"all": true, "rate": int64(5)}, acceptStreamOffer(): {}, moveConsumer(): {"seq": "7"}} {
-		path, body, err := each.request(config)
-		if err != nil || !doc.Has("POST", path) || !reflect.DeepEqual(body, want) {
-			t.Errorf("%s: POST %s %v: %v", each.name, path, body, err)
+	const stream, consumer, noon = "accounts/a/streams/S/actions/", "accounts/a/streams/S/consumers/c/actions/", "2030-01-02T12:00:00Z"
+	required := kind.Values{"account": "a", "stream": "S", "consumer": "c", "stream_share": "s", "user": "u",
+		"signing_key_group": "g", "public_key": "U1", "region": "west", "until": noon}
+	calls, untried := map[string]*call{}, map[string]bool{}
+	for _, newAction := range All() {
+		if each, ok := newAction().(*invocation); ok {
+			calls[each.call.name] = each.call
+			for attr := range each.call.attrs {
+				untried[each.call.name+"."+attr] = true
+			}
 		}
+	}
+	for _, each := range []struct {
+		name       string
+		config     kind.Values
+		path, body string
+	}{
+		{"rotate_signing_key", kind.Values{"overlap": "30s"}, "signing-key-groups/g/actions/rotate", `{"overlap":"30s"}`},
+		{"rotate_credential", kind.Values{"ttl": "1m30s", "overlap": "30s"}, "users/u/actions/rotate", `{"overlap":"30s","public_key":"U1","ttl":"1m30s"}`},
+		{"purge_stream", kind.Values{"subject": "x.*", "seq": int64(7)}, stream + "purge", `{"seq":"7","subject":"x.*"}`},
+		{"purge_stream", kind.Values{"keep": int64(3)}, stream + "purge", `{"keep":"3"}`},
+		{"pause_consumer", kind.Values{}, consumer + "pause", `{"pause_until":"` + noon + `"}`},
+		{"resume_consumer", kind.Values{}, consumer + "resume", `null`},
+		{"move_consumer", kind.Values{"time": noon}, consumer + "reset", `{"time":"` + noon + `"}`},
+		{"move_consumer", kind.Values{"to": "end"}, consumer + "reset", `{"to":"end"}`},
+		{"move_consumer", kind.Values{"seq": int64(7)}, consumer + "reset", `{"seq":"7"}`},
+		{"redrive_dead_letters", kind.Values{"rate": int64(5), "subject": "x"}, consumer + "redrive", `{"all":true,"rate":5,"subject":"x"}`},
+		{"accept_stream_offer", kind.Values{}, "accounts/a/stream-offers/s/actions/accept", `{}`},
+		{"restore", kind.Values{}, "accounts/a/actions/restore", `null`},
+		{"restore", kind.Values{"stream": "S"}, stream + "restore", `null`},
+		{"restore", kind.Values{"kv_bucket": "B"}, "accounts/a/kv/B/actions/restore", `null`},
+		{"restore", kind.Values{"object_bucket": "B"}, "accounts/a/objects/B/actions/restore", `null`},
+		{"mirror_stream", kind.Values{"name": "M", "failover": false}, stream + "mirror", `{"failover":false,"name":"M","region":"west"}`},
+		{"promote_mirror", kind.Values{"subjects": []any{"x"}, "planned": true}, stream + "promote", `{"planned":true,"subjects":["x"]}`},
+		{"fail_back", kind.Values{}, stream + "fail-back", `{}`},
+	} {
+		for attr, declared := range calls[each.name].attrs {
+			if declared.IsRequired() {
+				each.config[attr] = required[attr]
+			}
+			if each.config[attr] != nil {
+				delete(untried, each.name+"."+attr)
+			}
+		}
+		path, body, err := calls[each.name].request(each.config)
+		sent, _ := json.Marshal(body)
+		if err != nil || path != "/v1/"+each.path || !doc.Has("POST", path) || string(sent) != each.body {
+			t.Errorf("%s: POST %s %s: %v", each.name, path, sent, err)
+		}
+	}
+	for attr := range untried {
+		t.Errorf("no row sets %s", attr)
 	}
 }
 
