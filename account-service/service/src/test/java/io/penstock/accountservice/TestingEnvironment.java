@@ -25,6 +25,7 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
     private static int nodePort;
     private static byte[] statementSecret;
     private static byte[] billingSecret;
+    private static byte[] connectorsSecret;
 
     private static byte[] operatorSecret;
 
@@ -32,6 +33,10 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
 
     static byte[] billingSecret() {
         return billingSecret.clone();
+    }
+
+    static byte[] connectorsSecret() {
+        return connectorsSecret.clone();
     }
 
     /** The operator's secret is configured as the alternate value. */
@@ -77,6 +82,8 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
             new SecureRandom().nextBytes(statementSecret);
             billingSecret = new byte[32];
             new SecureRandom().nextBytes(billingSecret);
+            connectorsSecret = new byte[32];
+            new SecureRandom().nextBytes(connectorsSecret);
             operatorSecret = new byte[32];
             new SecureRandom().nextBytes(operatorSecret);
             postgres = EmbeddedPostgres.builder()
@@ -95,6 +102,7 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
         config.put("quarkus.datasource.password", "postgres");
         config.put("penstock.statement.secret", Base64.getEncoder().encodeToString(statementSecret));
         config.put("penstock.statement.billing-secret", Base64.getEncoder().encodeToString(billingSecret));
+        config.put("penstock.statement.connectors-secret", Base64.getEncoder().encodeToString(connectorsSecret));
         config.put("penstock.statement.operator-secret", Base64.getEncoder().encodeToString(new byte[32]));
         config.put(
                 "penstock.statement.operator-secret-alternate",
