@@ -166,4 +166,53 @@ class RefusalsTest extends ApiTest {
             return http.send(request, HttpResponse.BodyHandlers.ofString());
         }
     }
+
+    @Test
+    void aRequestNeedsBothRightsToMessagesAndWaitsThirtySecondsAtMost() {
+        Tenant tenant = Tenant.signedUp(base, "requests");
+        String request = tenant.accountPath() + "/messages/actions/request";
+        Map<String, String> message = Map.of("subject", "help");
+        Map.of("messages:read", "messages:write", "messages:write", "messages:read")
+                .forEach((held, missing) -> {
+                    ApiClient program = ApiClient.withToken(base, tenant.token("developer", held));
+                    assertThat(program.post(request, message).text("params.permission"))
+                            .isEqualTo(missing);
+                });
+        assertThat(tenant.api().post(request + "?timeout=30s", message).text("outcome"))
+                .isEqualTo("no_responders");
+        for (String timeout : List.of("0s", "31s", "soon")) {
+            assertThat(tenant.api()
+                            .post(request + "?timeout=" + timeout, message)
+                            .text("invalid_parameters.0.field"))
+                    .as(timeout)
+                    .isEqualTo("timeout");
+        }
+    }
+
+    @Test
+    void aShareIsAcceptedOnlyWithTheRightInItsTargetsProject() {
+        Tenant tenant = Tenant.signedUp(base, "targets");
+        String project = tenant.api()
+                .post("/v1/orgs/" + tenant.org() + "/projects", Map.of("name", "other"))
+                .text("id");
+        String account = tenant.api()
+                .post("/v1/projects/" + project + "/accounts", Map.of("name", "other"))
+                .text("id");
+        PlanTest.await(() ->
+                "synced".equals(tenant.api().get("/v1/accounts/" + account).text("sync.state")));
+        String export = tenant.api()
+                .post(tenant.accountPath() + "/exports", Map.of("name", "e", "type", "stream", "subject", "e"))
+                .text("id");
+        String shares = "/v1/exports/" + export + "/shares";
+        ApiClient admin = tenant.join(base, "admin", tenant.project());
+
+        assertThat(admin.post(shares, Map.of("target_account_id", tenant.account()))
+                        .text("invalid_parameters.0.field"))
+                .isEqualTo("target_account_id");
+        assertThat(admin.post(shares, Map.of("target_account_id", account, "auto_accept", true))
+                        .text("params.permission"))
+                .isEqualTo("sharing:write");
+        assertThat(admin.post(shares, Map.of("target_account_id", account)).text("state"))
+                .isEqualTo("offered");
+    }
 }

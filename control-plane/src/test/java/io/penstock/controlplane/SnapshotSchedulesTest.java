@@ -43,8 +43,10 @@ class SnapshotSchedulesTest extends ApiTest {
                 schedules, Map.of("stream", stream, "every", every, "keep", keep, "start_at", "2020-01-01T03:00:00Z"));
     }
 
-    /** Makes the schedule due and returns the snapshot of that run. */
-    private JsonNode run() throws SQLException {
+    /** Makes the schedule of KV_B due and returns the snapshot of that run. */
+    static JsonNode run(Tenant tenant) throws SQLException {
+        ApiClient api = tenant.api();
+        String schedules = tenant.accountPath() + "/snapshot-schedules";
         JsonNode before = api.get(schedules + "/KV_B").body().at("/last_snapshot/id");
         try (Connection app = PostgresResource.connect(PostgresResource.APP);
                 Statement sql = app.createStatement()) {
@@ -71,14 +73,14 @@ class SnapshotSchedulesTest extends ApiTest {
     void onlyASuccessDeletesOldSnapshotsAndAFailureSaysWhy() throws SQLException {
         String byHand = api.post(snapshots, Map.of("stream", "KV_B")).text("id");
         schedule("KV_B", "1d", 1);
-        run();
-        String kept = run().path("id").asText();
+        run(tenant);
+        String kept = run(tenant).path("id").asText();
         assertThat(ids()).containsExactly(byHand, kept);
         assertThat(api.get(schedules + "/KV_B").text("next_at")).contains("T03:00:00");
 
         bean(TestingBroker.class).publish(tenant.account(), "$KV.B.k", "v");
         api.delete(tenant.accountPath() + "/kv/B", "If-Match", "*");
-        JsonNode failed = run();
+        JsonNode failed = run(tenant);
         assertThat(failed.path("error").asText()).contains("KV_B was deleted");
         assertThat(ids()).containsExactly(byHand, kept, failed.path("id").asText());
         assertThat(api.get(snapshots + "/" + failed.path("id").asText() + "/content")
@@ -95,17 +97,17 @@ class SnapshotSchedulesTest extends ApiTest {
                 tenant.accountPath() + "/alert-rules",
                 Map.of("name", "backups", "findings", List.of("snapshot_failed"), "duration", "0s"));
         schedule("KV_B", "1d", 1);
-        run();
+        run(tenant);
         assertThat(alertsAfterACheck()).isEmpty();
 
         api.delete(tenant.accountPath() + "/kv/B", "If-Match", "*");
-        run();
+        run(tenant);
         JsonNode alerts = alertsAfterACheck();
         assertThat(alerts.findValuesAsText("state")).containsExactly("firing");
         assertThat(alerts.toString()).contains("KV_B was deleted");
 
         api.post(tenant.accountPath() + "/kv", Map.of("name", "B"));
-        run();
+        run(tenant);
         assertThat(alertsAfterACheck().findValuesAsText("state")).containsOnly("resolved");
     }
 

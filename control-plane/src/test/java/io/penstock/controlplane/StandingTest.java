@@ -7,6 +7,7 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
 import io.penstock.controlplane.testing.Tenant;
@@ -15,6 +16,7 @@ import io.penstock.controlplane.testing.TestingBilling;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -276,5 +278,48 @@ class StandingTest extends PlanTest {
 
     private static void awaitEnforced(Tenant tenant) {
         await(() -> !limits(tenant).path("enforcing").asBoolean());
+    }
+
+    @Test
+    void scheduledSnapshotsFailWhileTheOrganisationIsRestricted() throws SQLException {
+        Tenant tenant = withASnapshotSchedule();
+        for (String state : List.of("restricted", "suspended")) {
+            restrict(tenant, state, "restricted".equals(state) ? "block_growth" : "stop_all", "payment_overdue");
+            assertScheduledRunFails(tenant);
+        }
+        restrict(tenant, "past_due", "none", "payment_overdue");
+        assertThat(SnapshotSchedulesTest.run(tenant).path("state").asText()).isEqualTo("ready");
+        assertThat(tenant.api().get(tenant.accountPath() + "/snapshots").body().path("data"))
+                .hasSize(1);
+    }
+
+    @Test
+    void suspendedAccountIsReadButTakesNeitherChangesNorScheduledSnapshots() throws SQLException {
+        Tenant tenant = withASnapshotSchedule();
+        // No operation suspends a single account.
+        PostgresResource.force("update account set state = 'suspended' where id = '" + tenant.account() + "'");
+
+        succeeded(tenant.api().get(tenant.accountPath() + "/kv/B"));
+        assertThat(tenant.api()
+                        .post(tenant.accountPath() + "/kv", Map.of("name", "C"))
+                        .code())
+                .isEqualTo("account_suspended");
+        assertScheduledRunFails(tenant);
+    }
+
+    private Tenant withASnapshotSchedule() {
+        Tenant tenant = Tenant.signedUp(base, "snapshots");
+        succeeded(tenant.api().post(tenant.accountPath() + "/kv", Map.of("name", "B")));
+        succeeded(tenant.api()
+                .post(
+                        tenant.accountPath() + "/snapshot-schedules",
+                        Map.of("stream", "KV_B", "every", "24h", "keep", 1)));
+        return tenant;
+    }
+
+    private static void assertScheduledRunFails(Tenant tenant) throws SQLException {
+        JsonNode run = SnapshotSchedulesTest.run(tenant);
+        assertThat(run.path("state").asText()).isEqualTo("failed");
+        assertThat(run.path("error").asText()).contains("suspended or restricted");
     }
 }

@@ -274,6 +274,13 @@ public class TestingBroker implements Broker, Messaging {
         statuses.put(account + " " + name, parse(document.getBytes(StandardCharsets.UTF_8)));
     }
 
+    /** Sets how far a consumer has delivered. */
+    public synchronized void delivered(String account, String stream, String consumer, long seq) {
+        consumer(stream(account, stream), consumer)
+                .withObjectProperty("delivered")
+                .put("stream_seq", seq);
+    }
+
     private void consumerStatus(String account, String stream, String consumer, ObjectNode answer) {
         consumer(stream(account, stream), consumer);
         answer.putObject("redrive").put("state", "done");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a threshold says of a sample. */
@@ -157,5 +158,58 @@ class ConditionTest {
         Sample sample = new Sample("acct", SampleOf.START, streams, true, 1, SampleOf.json(usage), Optional.empty());
         var rule = new Condition(List.of(), Metric.CONSUMER_ACK_PENDING, null, null, false, null, 80, "0s");
         assertThat(state(rule, CONSUMER, sample).toString()).contains("90 % of the limit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STORAGE_BYTES, 70",
+        "MEMORY_BYTES, 30",
+        "STREAM_BYTES, 1000",
+        "STREAM_MESSAGES, 10",
+        "CONSUMER_LAG, 9",
+        "CONSUMER_ACK_PENDING, 4",
+        "CONSUMER_REDELIVERED, 2"
+    })
+    void aMetricFiresOnEitherSideOfItsThresholdButNotOnIt(Metric metric, long value) {
+        for (long threshold = value - 1; threshold <= value + 1; threshold++) {
+            assertThat(fires(metric, false, threshold, null))
+                    .as("above %d", threshold)
+                    .isEqualTo(value > threshold);
+            assertThat(fires(metric, true, threshold, null))
+                    .as("below %d", threshold)
+                    .isEqualTo(value < threshold);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STORAGE_BYTES, 70", "MEMORY_BYTES, 15", "STREAM_MESSAGES, 25"})
+    void aShareIsOfTheMetricsOwnLimit(Metric metric, int percent) {
+        assertThat(fires(metric, false, null, percent - 1)).isTrue();
+        assertThat(fires(metric, false, null, percent)).isFalse();
+    }
+
+    private static boolean fires(Metric metric, boolean below, Long threshold, Integer percent) {
+        var streams = List.of(
+                stream("config:{max_msgs:40}", "", consumer("num_pending:5,num_ack_pending:4,num_redelivered:2", "")));
+        JsonNode usage = SampleOf.json("storage:70,memory:30,limits:{max_storage:100,max_memory:200}");
+        var seen = seen(new Sample("acct", SampleOf.START, streams, true, 1, usage, Optional.empty()));
+        var rule = new Condition(List.of(), metric, null, null, below, threshold, percent, "0s");
+        return rule.candidates(seen).anyMatch(one -> rule.state(one, seen) instanceof Condition.State.Holds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"S, true", "T, false", "GONE, false"})
+    void aRuleThatNamesAStreamFiresOnlyOnIt(String named, boolean fires) {
+        var rule = new Condition(List.of(), Metric.STREAM_BYTES, named, null, false, 1L, null, "0s");
+        Sample sample = account(0, stream("", ""), stream("config:{name:'T'}", ""));
+        assertThat(state(rule, STREAM, sample) instanceof Condition.State.Holds).isEqualTo(fires);
+    }
+
+    @Test
+    void storageDoesNotRecoverWhileARegionIsAway() {
+        JsonNode usage = SampleOf.json("storage:0,missing_regions:['west']");
+        Sample sample = new Sample("acct", SampleOf.START, List.of(), true, 0, usage, Optional.empty());
+        assertThat(state(above(Metric.STORAGE_BYTES), Target.account(), sample))
+                .isEqualTo(new Condition.State.Unknown());
     }
 }
