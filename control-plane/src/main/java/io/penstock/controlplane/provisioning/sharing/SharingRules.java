@@ -2,6 +2,8 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.claims.ShareOverlap;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -69,6 +71,9 @@ final class SharingRules {
         if (row.localSubject != null) {
             localSubject(row.subject, row.localSubject, wrong);
         }
+        if (wrong.isEmpty()) {
+            reversible(row, wrong);
+        }
         if (row.shareConnectionInfo && !"service".equals(row.type)) {
             wrong.add(body("share_connection_info", "service", "only for the import of a service"));
         }
@@ -125,6 +130,23 @@ final class SharingRules {
         }
         if (references != wildcards) {
             wrong.add(body("local_subject", "wildcards", "uses every * of the subject once, as * or $1"));
+        }
+    }
+
+    /** Nodes ignore an import whose subjects cannot be mapped in both directions. */
+    private static void reversible(ImportEntity row, List<InvalidParameter> wrong) {
+        String[] tokens = row.local().split("\\.", -1);
+        int wildcards = 0;
+        for (int i = 0; i < tokens.length; i++) {
+            if (tokens[i].equals("*")) {
+                tokens[i] = "$" + ++wildcards;
+            }
+        }
+        try {
+            var _ = SubjectTransform.reversible(row.subject, String.join(".", tokens))
+                    .reverse();
+        } catch (InvalidTransformException e) {
+            wrong.add(body(row.localSubject == null ? "subject" : "local_subject", "wildcards", e.getMessage()));
         }
     }
 

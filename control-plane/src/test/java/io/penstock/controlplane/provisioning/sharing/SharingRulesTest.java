@@ -55,6 +55,14 @@ class SharingRulesTest {
             a.* | b.$0 | local_subject
             a.* | b.$2 | local_subject
             a.* | b.*.$1 | local_subject
+            a.*.* | b.$1.$1 | local_subject
+            a.*.* | b.$1.* | local_subject
+            a.*.* | b.$2.* |
+            a.* | b.*.{{partition(2,1)}} | local_subject
+            $JS.API.*.> | |
+            größe.* | café.* |
+            > | b.> |
+            a.$1 | | subject
             """)
     void aLocalSubjectUsesTheWildcardsOfTheSubject(String subject, String local, String field) {
         assertThat(refusal(() -> SharingRules.check(imported("new", "stream", "A", subject, local), List.of())))
