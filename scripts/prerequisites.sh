@@ -294,7 +294,7 @@ runnable_suites() {
   for suite in "$@"; do
     case $suite in
       console-* | provider*) ;;
-      unit-services | generated | services) need_linux "the suite $suite" x86_64 ;;
+      unit-services | accounts-core | generated | services) need_linux "the suite $suite" x86_64 ;;
       *) need_linux "the suite $suite" "x86_64 aarch64" ;;
     esac
     tools=$(blocking_tools "$suite") titles=''

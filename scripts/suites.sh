@@ -127,6 +127,11 @@ suite_wire-core() {
   named_tests "$(suite_selectors wire-core class)" -DforkCount=2
 }
 
+suite_accounts-core() {
+  short_lived_nodes
+  named_tests "$(suite_selectors accounts-core class)"
+}
+
 # Runs fewer cycles than the tests' defaults to keep the gate short.
 # In a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
 suite_faults() {
