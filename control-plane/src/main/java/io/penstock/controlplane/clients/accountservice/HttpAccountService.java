@@ -17,6 +17,7 @@ import io.quarkus.rest.client.reactive.QuarkusRestClientBuilder;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.ProcessingException;
 import jakarta.ws.rs.core.MultivaluedMap;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
@@ -272,7 +273,7 @@ public class HttpAccountService implements AccountService {
     }
 
     /** An answer with a status of 300 or more. {@code problem} is null if account-service itself failed. */
-    private static final class Refusal extends RuntimeException {
+    private static final class Refusal extends ProcessingException {
         private static final long serialVersionUID = 1;
 
         /** Whether account-service itself says so. A proxy's 404 proves nothing. */
@@ -284,7 +285,20 @@ public class HttpAccountService implements AccountService {
             super(status + " " + body.path("code").asText(""));
             this.notFound = status == 404
                     && ErrorCode.NOT_FOUND.code().equals(body.path("code").asText());
-            this.problem = status >= 500 ? null : problem(status, body);
+            this.problem = status >= 500 ? unavailable(body) : problem(status, body);
+        }
+
+        /** A working account-service gives these answers, so they must not open the breaker for its other calls. */
+        private static ProblemException unavailable(JsonNode body) {
+            String detail = switch (body.path("code").asText("")) {
+                case "restoring" -> "The service is being restored from a backup.";
+                case "issuing_disabled" -> "The operator has switched off the issuing of credentials.";
+                case "broker_unavailable" -> "The nodes or their metadata leader do not answer.";
+                default -> null;
+            };
+            return detail == null
+                    ? null
+                    : ProblemException.of(ErrorCode.UNAVAILABLE, detail).header("Retry-After", "5");
         }
 
         private static ProblemException problem(int status, JsonNode body) {
@@ -324,7 +338,7 @@ public class HttpAccountService implements AccountService {
                 byte[] body = answer.hasEntity() ? answer.readEntity(byte[].class) : new byte[0];
                 return new Refusal(answer.getStatus(), AccountServiceApi.JSON.readTree(body));
             } catch (IOException notJson) {
-                return new UncheckedIOException(notJson);
+                return new ProcessingException("the answer with status " + answer.getStatus() + " is not JSON");
             }
         }
     }

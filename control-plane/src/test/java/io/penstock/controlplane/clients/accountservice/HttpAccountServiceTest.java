@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.penstock.controlplane.clients.accountservice.AccountService.LedgerEntry;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
+import io.penstock.controlplane.platform.web.Outages;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
@@ -140,6 +141,9 @@ class HttpAccountServiceTest {
             409 | {"code":"version_mismatch"}                      | OPERATION_IN_PROGRESS | (account-service: version_mismatch).
             409 | {"code":"nodes_outdated","detail":"node-b"}      | STATE_CONFLICT        | node-b
             404 | ''                                               | DEPENDENCY_FAILED     | (account-service: 404).
+            503 | {"code":"restoring"}                             | UNAVAILABLE           | restored from a backup.
+            503 | {"code":"issuing_disabled"}                      | UNAVAILABLE           | issuing of credentials.
+            503 | {"code":"broker_unavailable"}                    | UNAVAILABLE           | do not answer.
             302 | ''                                               | DEPENDENCY_FAILED     | (account-service: 302).
             """)
     void refusalBecomesAProblem(int status, String body, ErrorCode code, String detail) {
@@ -159,6 +163,17 @@ class HttpAccountServiceTest {
 
         assertThatThrownBy(() -> client(PATIENCE).getAccount(WHY, "a")).isInstanceOf(UncheckedIOException.class);
         assertThat(requests).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, {\"code\":\"database_unavailable\"}", "502, <html>"})
+    void failureOfTheServiceOrItsProxyIsAnOutage(int status, String body) {
+        replies.add(new Reply(status, body));
+
+        assertThatThrownBy(() -> client(PATIENCE).getAccount(WHY, "a"))
+                .isInstanceOfSatisfying(
+                        UncheckedIOException.class,
+                        failed -> assertThat(Outages.of(failed)).isPresent());
     }
 
     @Test
