@@ -119,6 +119,14 @@ class RedriveTest {
     }
 
     @Test
+    void keepsARateThatNeedsBatches() {
+        fail("workqueue", 500);
+        redrive("{\"all\":true,\"rate\":100}");
+        node.loop.advance(2 * SECOND);
+        assertThat(worker.status().at("/redrive/done").asInt()).isBetween(200, 210);
+    }
+
+    @Test
     void republishesWhatTheTargetTakesAndLeavesTheRest() {
         fail("workqueue", 5);
         node.createStream("RETRY", "\"subjects\":[\"retry\"],\"max_msgs\":2,\"discard\":\"new\"");

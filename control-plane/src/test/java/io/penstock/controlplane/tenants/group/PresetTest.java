@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PresetTest {
     private static final Preset LISTEN = new Preset(Kind.SUBSCRIBE, List.of("prices.>"), null, null, null);
@@ -48,6 +50,28 @@ class PresetTest {
         assertThat(service.compiled().subscribe().allow()).containsExactly("svc.>", "$SRV.>");
         assertThat(mayPublish(template(new Preset(Kind.CONSUME, null, "S", "w", null)), "$JS.API.STREAM.NAMES"))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            $JS.API.DIRECT.GET.KV_b.$KV.b.k   | [READ_KV, WRITE_KV]
+            $JS.API.STREAM.MSG.GET.KV_b       | [READ_KV, WRITE_KV]
+            $JS.API.CONSUMER.CREATE.KV_b.c    | [READ_KV, WRITE_KV]
+            $JS.API.CONSUMER.LIST.KV_b        | [WRITE_KV]
+            $KV.b.k                           | [WRITE_KV]
+            $JS.API.STREAM.PURGE.KV_b         | []
+            $JS.API.DIRECT.GET.OBJ_b          | [READ_OBJECTS, WRITE_OBJECTS]
+            $JS.API.CONSUMER.CREATE.OBJ_b     | [READ_OBJECTS, WRITE_OBJECTS]
+            $JS.API.CONSUMER.MSG.NEXT.OBJ_b.c | [WRITE_OBJECTS]
+            $O.b.C.chunk                      | [WRITE_OBJECTS]
+            $JS.API.STREAM.PURGE.OBJ_b        | [WRITE_OBJECTS]
+            $JS.API.STREAM.DELETE.OBJ_b       | []
+            $O.other.C.chunk                  | []
+            """)
+    void aBucketsSubjectIsOpenOnlyToThePresetsThatNeedIt(String subject, String kinds) {
+        assertThat(List.of(Kind.READ_KV, Kind.WRITE_KV, Kind.READ_OBJECTS, Kind.WRITE_OBJECTS))
+                .filteredOn(kind -> mayPublish(template(new Preset(kind, null, null, null, "b")), subject))
+                .hasToString(kinds);
     }
 
     @Test

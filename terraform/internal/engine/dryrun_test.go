@@ -1,0 +1,42 @@
+package engine
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/contract"
+)
+
+func TestADryRunIsRepeatedWithoutOverlappingSubjects(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Get("dry_run") != "true" {
+			t.Errorf("%s is not a dry run", r.URL)
+		}
+		body, _ := io.ReadAll(r.Body)
+		if strings.Contains(string(body), "subjects") {
+			http.Error(w, `{"status":409,"code":"subject_overlap"}`, http.StatusConflict)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(body)
+	}))
+	t.Cleanup(server.Close)
+	client, err := api.New(api.Config{Endpoint: server.URL, Token: contract.Token})
+	if err != nil {
+		t.Fatal(err)
+	}
+	resource := &Resource{env: &Env{Client: client}}
+	const stream = "/v1/accounts/a/streams/S"
+
+	answer, err := resource.dryRun(t.Context(), stream, nil, api.Object{"subjects": []any{"a"}, "max_age": "1h"}, "*")
+	if err != nil || api.Text(answer.Body, "max_age") != "1h" {
+		t.Errorf("with a limit: %v, %v", answer, err)
+	}
+	if _, err = resource.dryRun(t.Context(), stream, nil, api.Object{"subjects": []any{"a"}}, "*"); api.CodeOf(err) != "subject_overlap" {
+		t.Errorf("with only subjects: %v", err)
+	}
+}
