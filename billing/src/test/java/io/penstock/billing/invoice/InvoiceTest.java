@@ -228,6 +228,21 @@ class InvoiceTest extends InvoicingTest {
     }
 
     @Test
+    void aVerifiedTaxIdInTheSellersCountryBringsNoReverseCharge() {
+        Org org = withoutFee("US");
+        api().put(org.path("/billing-profile"), """
+                {"legal_name":"Example Inc","address_line1":"1 Main Street","city":"Boston","country":"US",
+                 "currency":"USD","tax_id":"US123456789"}""").expect(200);
+        transactions.change(org.id(), () -> {
+            customers.verifyTaxId(org.id());
+            return null;
+        });
+        addEgress(org, month.start(), "110");
+
+        assertThat(close(month, org).taxNote()).isNull();
+    }
+
+    @Test
     void case23NegativeCorrectionBecomesACreditLineAndCredit() {
         Org org = withoutFee("NZ");
         Org forgiven = withoutFee("NZ");

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Test;
 /** Orders of events and failures that real storage cannot be made to produce on demand. */
 class MqttConnectionTest {
     private static final int NO_RETAINED = 0x20;
+    private static final int RETAIN_AS_PUBLISHED = 0x08;
     private static final Result<Queued> QUEUED = new Result.Done<>(new Queued(false, null, false));
     private static final BlockingQueue<TestingSession> ATTACHED = new LinkedBlockingQueue<>();
 
@@ -283,6 +284,20 @@ class MqttConnectionTest {
         client.send(Packet.Type.PUBACK, retained.id());
         assertThat(client.receive().id()).isEqualTo(1);
         session.expect("PUBACK 1");
+    }
+
+    @Test
+    void aQueuedMessageKeepsItsRetainFlagOnlyWithRetainAsPublished() throws Exception {
+        connect(Connect.of(V5, "flags"));
+        client.subscribe("cleared", NO_RETAINED | 1);
+        client.subscribe("kept", NO_RETAINED | RETAIN_AS_PUBLISHED | 1);
+        byte[] retained = PublishHeaders.with(PublishHeaders.plain(1, false), MqttHeaders.RETAIN, "1");
+        session.listener.deliver(new Delivery(1, 1, 1, false, null, new MqttMessage("cleared", retained, new byte[1])));
+        session.listener.deliver(new Delivery(2, 2, 1, false, null, new MqttMessage("kept", retained, new byte[1])));
+        session.listener.deliver(new Delivery(3, 3, 1, false, null, message("kept")));
+        assertThat(Stream.generate(() -> client.expect(Packet.Type.PUBLISH)).limit(3))
+                .extracting(Packet::retained)
+                .containsExactly(false, true, false);
     }
 
     @Test
