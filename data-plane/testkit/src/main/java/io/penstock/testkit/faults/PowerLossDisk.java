@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A disk of its own (XFS in a file, mounted through a loop device) whose power can be cut: what was not forced is gone,
@@ -43,12 +44,21 @@ public final class PowerLossDisk implements AutoCloseable {
         run("kill", "-STOP", Long.toString(pid));
         Path canary = mount.resolve("canary-" + pid);
         try {
+            awaitStop(pid);
             Files.writeString(canary, "not forced");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         run("xfs_io", "-x", "-c", "shutdown", mount.toString());
         run("kill", "-KILL", Long.toString(pid));
+    }
+
+    /** SIGSTOP is asynchronous. Once the first thread has stopped, no other thread returns from its system call. */
+    private static void awaitStop(long pid) throws IOException {
+        Path status = Path.of("/proc", Long.toString(pid), "status");
+        while (Files.readAllLines(status).stream().noneMatch(line -> line.matches("State:\\s+[TZ].*"))) {
+            LockSupport.parkNanos(100_000);
+        }
     }
 
     /** Switches the power on again; the killed process must have ended. */
