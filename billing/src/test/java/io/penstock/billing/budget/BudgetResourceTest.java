@@ -137,6 +137,34 @@ class BudgetResourceTest extends BudgetTestBase {
         assertThat(create(5000, "alert").path("currency").asText()).isEqualTo("JPY");
     }
 
+    @Test
+    void theDefaultBudgetStaysAsEditedAndDoesNotComeBesideAnother() {
+        JsonNode budget = api().get(org.path("/budgets")).expect(200).at("/data/0");
+        assertThat(budget.get("action").asText() + budget.get("thresholds")).isEqualTo("alert[80,100]");
+        api().put(path(budget), form(7000, "alert")).expect(200);
+        completeProfile(org, "US", "USD");
+        api().put(org.path("/subscription"), "{\"plan\":\"pro\"}").expect(200);
+        assertThat(amounts()).containsExactly("7000");
+
+        org = newOrg();
+        completeProfile(org, "US", "USD");
+        create(9000, "alert");
+        api().put(org.path("/subscription"), "{\"plan\":\"developer\"}").expect(200);
+        assertThat(amounts()).containsExactly("9000");
+    }
+
+    @Test
+    void aProjectsBudgetHasNoShareOfTheFee() {
+        String form = "{\"name\":\"Team\",\"amount\":1,\"action\":\"stop_all\",\"project_id\":\"%s\"}";
+
+        JsonNode budget = api().post(org.path("/budgets"), form.formatted(org.projectId()))
+                .expect(201);
+
+        assertThat(budget.get("spent").asLong()).isZero();
+        assertThat(budget.get("warning").isNull()).isTrue();
+        assertThat(restrictions()).isEmpty();
+    }
+
     private List<String> amounts() {
         return api().get(org.path("/budgets")).expect(200).findValuesAsText("amount");
     }

@@ -12,6 +12,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -248,6 +249,44 @@ class BudgetTest extends BudgetTestBase {
         runEvaluator(Evaluation.PAUSE_IF_ALERTING.toSeconds());
 
         assertThat(mailSubjects(org)).contains("Budget \"Cap\" will be used up by the plan's fee");
+    }
+
+    @Test
+    void eachMonthsLargestOvershootIsCreditedAlsoIfTheBudgetIsChangedFirst() {
+        JsonNode budget = create(5000, "stop_all");
+        send(500 * GB);
+        api().put(path(budget), form(7000, "stop_all")).expect(200);
+        assertThat(creditBalance()).isEqualTo(6500 - 5500);
+
+        send(300 * GB);
+        api().post(path(budget) + "/actions/lift", "").expect(200);
+        assertThat(creditBalance()).isEqualTo(9200 - 7700);
+
+        startMonth();
+        assertThat(api().get(path(budget)).expect(200).get("fired")).isEmpty();
+        api().put(path(budget), form(5000, "stop_all")).expect(200);
+        send(400 * GB);
+        api().delete(path(budget)).expect(204);
+        assertThat(creditBalance()).isEqualTo(1500 + 5600 - 5500);
+    }
+
+    @Test
+    void theForecastMailsAgainOnlyAfterTheBudgetIsRaised() {
+        deleteDefaultBudget();
+        JsonNode budget = create(10_000, "alert");
+        use(org.projectId(), month.start(), 100 * GB);
+        clock.moveTo(month.start().plus(23, HOURS));
+        evaluator.evaluate(org.id());
+        assertThat(mailSubjects(org)).as("less than a day of usage").isEmpty();
+        clock.moveTo(month.start().plus(25, HOURS));
+        use(org.projectId(), month.start().plus(12, HOURS), 100 * GB);
+
+        assertThat(Stream.of(10_000, 10_000, 9999, 10_001))
+                .map(amount -> {
+                    api().put(path(budget), form(amount, "alert")).expect(200);
+                    return mailSubjects(org).size();
+                })
+                .containsExactly(1, 1, 1, 2);
     }
 
     private long creditBalance() {

@@ -2,6 +2,7 @@ package io.penstock.billing.budget;
 
 import static java.time.temporal.ChronoUnit.DAYS;
 import static java.time.temporal.ChronoUnit.HOURS;
+import static java.time.temporal.ChronoUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.billing.usage.Usage;
@@ -51,6 +52,39 @@ class ForecastTest {
 
         assertThat(Forecast.of(hours, first, first.plus(2, HOURS), END))
                 .isEqualTo(new Forecast(Usage.NONE, egress(200), egress(300), false));
+    }
+
+    @Test
+    void theEighthDayBackDoesNotCount() {
+        Map<Instant, Usage> hours = nightlyJob();
+        hours.put(Instant.parse("2027-01-22T03:00:00Z"), egress(1_000_000));
+
+        assertThat(Forecast.of(hours, LONG_AGO, Instant.parse("2027-01-29T12:30:00Z"), END)
+                        .expected())
+                .isEqualTo(egress(800));
+    }
+
+    @Test
+    void connectionsThatLastTwoHoursADayAreExpectedButNotInTheLowEnd() {
+        Instant first = END.minus(2, DAYS);
+        Map<Instant, Usage> hours =
+                Map.of(first, Usage.NONE.withConnections(900), first.plus(1, HOURS), Usage.NONE.withConnections(700));
+        Usage usual = Usage.NONE.withConnections(700);
+
+        assertThat(Forecast.of(hours, first, first.plus(24, HOURS), END))
+                .isEqualTo(new Forecast(Usage.NONE, usual, usual, true));
+        assertThat(Forecast.of(hours, first, first.plus(24, HOURS).minusSeconds(1), END)
+                        .reliable())
+                .isFalse();
+    }
+
+    @Test
+    void theFirstMinutesCountAsAWholeHour() {
+        Instant first = END.minus(3, HOURS);
+
+        assertThat(Forecast.of(Map.of(first, egress(100)), first, first.plus(30, MINUTES), END)
+                        .expected())
+                .isEqualTo(egress(250));
     }
 
     private static Usage egress(long bytes) {

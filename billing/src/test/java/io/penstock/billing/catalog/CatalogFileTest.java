@@ -1,5 +1,6 @@
 package io.penstock.billing.catalog;
 
+import static io.penstock.billing.catalog.TestingCatalog.version;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,7 +127,14 @@ class CatalogFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            15GiB | 16106127360
+            7 B       | 7
+            1 MB      | 1000000
+            1 PB      | 1000000000000000
+            1 KiB     | 1024
+            1 TiB     | 1099511627776
+            1 PiB     | 1125899906842624
+            -1        | -1
+            15GiB     | 16106127360
             15 gib | 16106127360
             1.5 GB | 1500000000
             1,5 GB | 1500000000
@@ -146,6 +155,25 @@ class CatalogFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            members: 5 | 'members: [5]' | 0 | must be a single value
+            members: 5 | 'members: " "' | 0 | members has no value
+            members: 5 | members: 5.5.5 | 0 | is not a number
+            USD: 29, | USD: 10000000001, | 0 | too large
+            '# DE: 19%' | DE: 100.1% | 0 | cannot be above 100%
+            '# DE: 19%' | 'DE: 19%~  de: 7%' | 1 | duplicate key `de`
+            'GBP: { minimum' | 'XAU: { minimum' | 0 | not an ISO 4217 currency
+            payment_terms_days: 14 | payment_terms_days: 0 | 0 | must be from 1 to 365
+            payment_terms_days: 14 | payment_terms_days: 366 | 0 | must be from 1 to 365
+            '  developer:' | '  Developer:' | 0 | must start with a small letter
+            public: false | public: hidden | 0 | must be true or false
+            '{ included: 50 GB, capped: true }' | 50 GB | 0 | must be a mapping
+            'egress_bytes: { included' | 'storage_byte_seconds: { included' | 0 | can be capped
+            pricing: graduated | pricing: per_unit | 1 | tiers needs pricing
+            pricing: package | pricing: per_unit | 1 | package_size needs pricing
+            deletion_after_days: 44 | deletion_after_days: 14 | 0 | must be from 15
+            'price: { USD: 29' | 'move_to: 1~        price: { USD: 29' | 0 | must name a later version
+            'price: { USD: 29' | 'trial_days: 366~        price: { USD: 29' | 0 | must be from 0 to 365
+            '- { unit_price: { USD: 0.05' | '- { up_to: 10 TB }~              - { unit_price: { USD: 0.05' | 0 | tiers are out of order
             members: 5 | membres: 5 | 0 | unknown key `membres` in limits
             members: 5 | projects: 5 | 0 | duplicate key `projects`
             members: 5 | members: 5.5 | 0 | not a whole number
@@ -269,5 +297,50 @@ class CatalogFileTest {
         assertThatThrownBy(() -> parse(edited("# first_paid_plan: payment", "first_paid_plan: card")))
                 .hasMessageStartingWith(at("# first_paid_plan", 0))
                 .hasMessageContaining("invoice, payment or approval");
+    }
+
+    @Test
+    void versionsMustRiseAndNobodyIsMovedFromAFreeOneToAPaidOne() {
+        Function<String, CatalogFile> withVersions =
+                versions -> parse(SHIPPED + "  new: { name: New, description: New, versions: [" + versions + "] }\n");
+
+        assertThatThrownBy(() -> withVersions.apply(version(2, 5, "") + ", " + version(2, 5, "")))
+                .hasMessageContaining("version numbers must rise");
+        assertThatThrownBy(() -> withVersions.apply(version(1, 0, "move_to: 2") + ", " + version(2, 5, "")))
+                .hasMessageContaining("cannot be moved to one with prices");
+        assertThatThrownBy(() -> withVersions.apply("")).hasMessageContaining("at least one entry");
+    }
+
+    @Test
+    void aCurrencyWithThreeDecimalsMayWriteThemAll() {
+        PriceBook book = parse(SHIPPED.replace("GBP", "KWD")
+                        .replace("KWD: 23,", "KWD: 8.900,")
+                        .replace("KWD: 0.072", "KWD: 1.250"))
+                .book();
+        PlanVersion developer = book.version("developer", 1);
+
+        assertThat(developer.price("KWD")).isEqualTo(8900);
+        assertThat(developer
+                        .meters()
+                        .get(PricedMeter.EGRESS)
+                        .tiers()
+                        .getFirst()
+                        .unitPrices()
+                        .get("KWD"))
+                .isEqualByComparingTo("1.25");
+        assertThat(book.terms("KWD").minimumCharge()).isEqualTo(1000);
+        assertThat(book.terms("KWD").creditApprovalThreshold()).isEqualTo(400_000);
+    }
+
+    @Test
+    void pricingPackageSizeAndCapAreSoldTermsToo() {
+        assertThatThrownBy(() ->
+                        parse(edited("pricing: graduated", "pricing: volume")).requireUnchanged(sold("pro")))
+                .hasMessageContaining("pricing was graduated and is volume");
+        assertThatThrownBy(() ->
+                        parse(edited("package_size: 100", "package_size: 50")).requireUnchanged(sold("developer")))
+                .hasMessageContaining("package_size was 100 and is 50");
+        assertThatThrownBy(() -> parse(edited("capped: true }", "capped: no }")).requireUnchanged(sold("free")))
+                .hasMessageContaining("capped was true and is false");
     }
 }

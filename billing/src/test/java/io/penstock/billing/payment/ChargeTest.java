@@ -333,6 +333,36 @@ class ChargeTest extends PayingTest {
         }
     }
 
+    @Test
+    void aRefundPassesOverDeclinedChargesAndTakesWhatIsLeftOfEachPayment() {
+        String invoice = issue(org, 2900);
+        stripe.decline(card, "insufficient_funds");
+        pay(org, invoice).expect(402);
+        markPaid(org, invoice, 900L).expect(200);
+        stripe.decline(card, null);
+        pay(org, invoice).expect(200);
+
+        refund(invoice, 900, "a").expect(200);
+        refund(invoice, 2000, "b").expect(200);
+        worker.round();
+
+        assertThat(stripe.refunded(card)).containsExactly(2000L);
+        assertThat(ownAlerts()).isEmpty();
+    }
+
+    @Test
+    void aDisputeThatIsWonAllowsARefundAgain() {
+        String invoice = issue(org, 2900);
+        worker.round();
+
+        stripe.updateDispute(stripe.dispute(card), "won", false);
+        deliver(stripe.takeWebhooks(card));
+        worker.round();
+
+        assertThat(ownAlerts()).isEmpty();
+        refund(invoice, 100, "a").expect(200);
+    }
+
     private void loseTheConfirmationsAnswerAndGoDown() {
         AtomicBoolean down = new AtomicBoolean();
         stripe.faults(request -> {

@@ -1,5 +1,6 @@
 package io.penstock.billing.rating;
 
+import static io.penstock.billing.catalog.PricedMeter.ARCHIVE;
 import static io.penstock.billing.catalog.PricedMeter.CONNECTIONS;
 import static io.penstock.billing.catalog.PricedMeter.EGRESS;
 import static io.penstock.billing.catalog.PricedMeter.STORAGE;
@@ -8,15 +9,18 @@ import static io.penstock.billing.rating.TestingPlans.plan;
 import static io.penstock.billing.rating.TestingPlans.rate;
 import static io.penstock.billing.rating.TestingPlans.since;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.penstock.billing.catalog.MeterTerms.Pricing;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.tax.Tax;
+import io.penstock.billing.usage.Usage;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RatingTest {
@@ -159,5 +163,122 @@ class RatingTest {
         assertThat(fees(timeline, "2027-04", Map.of())).containsExactly(1500L);
         assertThat(fees(timeline, "2027-05", Map.of())).isEmpty();
         assertThat(fees(timeline, "2027-06", Map.of())).containsExactly(2600L);
+    }
+
+    @Test
+    void halfAMonthHasHalfOfEachTierButWholePackages() {
+        Timeline graduated = since(MID_APRIL, plan(0, EGRESS, 0, Pricing.GRADUATED, "0.10", "100", "0.05"));
+        Timeline volume = since(MID_APRIL, plan(0, EGRESS, 0, Pricing.VOLUME, "0.10", "100", "0.05"));
+        Timeline packages = since(MID_APRIL, plan(0, EGRESS, 0, Pricing.PACKAGE, "5"));
+        Timeline connections = since(MID_APRIL, plan(0, CONNECTIONS, 0, Pricing.GRADUATED, "0.10", "100", "0.05"));
+
+        assertThat(rate(graduated, APRIL, "USD", 52 * GB).amount()).isEqualTo(510);
+        assertThat(rate(volume, APRIL, "USD", 50 * GB).amount()).isEqualTo(500);
+        assertThat(rate(volume, APRIL, "USD", 52 * GB).amount()).isEqualTo(260);
+        assertThat(rate(packages, APRIL, "USD", 100 * GB).amount()).isEqualTo(500);
+        assertThat(rate(connections, APRIL, "USD", 104).amount()).isEqualTo(510);
+    }
+
+    @Test
+    void aSuspensionInMidMonthSplitsEgressButNeitherConnectionsNorWhatIsStored() {
+        Interval before = new Interval(APRIL.start(), APRIL.start().plusSeconds(10 * DAY));
+        Interval after = new Interval(APRIL.start().plusSeconds(25 * DAY), APRIL.end());
+        Timeline timeline = new Timeline(
+                since(APRIL.start(), plan(0, CONNECTIONS, 500, Pricing.PACKAGE, "5"))
+                        .phases(),
+                List.of(
+                        new Timeline.Change(before.to(), Accrual.STORAGE_ONLY),
+                        new Timeline.Change(after.from(), Accrual.FULL)));
+        List<Interval> whole = List.of(Interval.of(APRIL));
+
+        assertThat(RatedUsage.of(timeline, timeline.present(), APRIL, "USD", _ -> Usage.NONE.withConnections(600)))
+                .extracting(use -> use.item().meter(), RatedUsage::windows, RatedUsage::amount)
+                .containsExactly(
+                        tuple(EGRESS, List.of(before, after), 0L),
+                        tuple(STORAGE, whole, 0L),
+                        tuple(CONNECTIONS, whole, 250L),
+                        tuple(ARCHIVE, whole, 0L));
+    }
+
+    @Test
+    void aTrialCostsNeitherFeeNorUsage() {
+        Timeline trial = since(Instant.EPOCH, fee(2900)).changedTo(fee(2900), true, APRIL.start());
+
+        assertThat(fees(trial, "2027-04", Map.of())).isEmpty();
+        assertThat(rate(trial, APRIL, "USD", 100 * GB).amount()).isZero();
+        assertThat(rate(trial, APRIL, "USD", 100 * GB).charge()).isEmpty();
+    }
+
+    @Test
+    void feeLinesNameTheirTimeAndRoundHalfUp() {
+        Timeline upgraded = since(APRIL.start(), fee(2901)).changedTo(fee(19_901), false, MID_APRIL);
+        Item old = new Item(1, APRIL, null);
+        Interval rest = new Interval(MID_APRIL, APRIL.end());
+
+        List<Charge> charges = Fees.due(upgraded, APRIL, "USD", Map.of(old, new Billed(30 * DAY, 2901, 2901)));
+
+        assertThat(charges)
+                .extracting(Charge::description, Charge::interval, Charge::measure, Charge::basis)
+                .containsExactly(
+                        tuple(
+                                "Test plan, unused time in April 2027",
+                                rest,
+                                new Charge.Measure(new BigDecimal("-0.500000000"), "month", null, null),
+                                new Charge.Basis(old, -15 * DAY, -1451, List.of())),
+                        tuple(
+                                "Test plan, part of April 2027",
+                                rest,
+                                new Charge.Measure(
+                                        new BigDecimal("0.500000000"), "month", null, new BigDecimal("199.01")),
+                                new Charge.Basis(new Item(2, APRIL, null), 15 * DAY, 9951, List.of())));
+        assertThat(Fees.due(upgraded, APRIL.next(), "USD", Map.of()))
+                .extracting(Charge::description)
+                .containsExactly("Test plan, May 2027");
+    }
+
+    @Test
+    void onlyAPriceForEachUnitIsShownAsTheUnitPrice() {
+        assertThat(Stream.of(
+                        plan(0, CONNECTIONS, 500, Pricing.PACKAGE, "4.7"),
+                        plan(0, CONNECTIONS, 500, Pricing.VOLUME, "2", "10", "1"),
+                        plan(0, CONNECTIONS, 500, Pricing.PER_UNIT, "3")))
+                .map(plan -> rate(since(APRIL.start(), plan), APRIL, "USD", 501)
+                        .charge()
+                        .orElseThrow())
+                .extracting(Charge::description, charge -> charge.measure().unitPrice(), Charge::amount)
+                .containsExactly(
+                        tuple("Connections on Test, April 2027 (4.70 USD for each started 100)", null, 470L),
+                        tuple("Connections on Test, April 2027", null, 200L),
+                        tuple("Connections on Test, April 2027", new BigDecimal("3"), 300L));
+    }
+
+    @Test
+    void aCorrectionCreditsAtMostWhatIsStillChargedButRecordsTheWholeDifference() {
+        RatedUsage rated = rate(since(APRIL.start(), fee(0)), APRIL, "USD", 4 * GB);
+
+        assertThat(Stream.of(new Billed(0, 399, 0), new Billed(0, 1000, 1000), new Billed(0, 1000, 250)))
+                .map(billed -> rated.correction(Map.of(rated.item(), billed)).orElseThrow())
+                .extracting(
+                        Charge::kind, Charge::amount, charge -> charge.basis().rated(), Charge::description)
+                .containsExactly(
+                        tuple(
+                                LineKind.ADJUSTMENT,
+                                1L,
+                                1L,
+                                "Egress on Test, April 2027: corrected from 3.99 USD to 4.00 USD"),
+                        tuple(
+                                LineKind.CREDIT,
+                                -600L,
+                                -600L,
+                                "Egress on Test, April 2027: corrected from 10.00 USD to 4.00 USD"),
+                        tuple(
+                                LineKind.CREDIT,
+                                -250L,
+                                -600L,
+                                "Egress on Test, April 2027: corrected from 10.00 USD to 4.00 USD"));
+        assertThat(rated.correction(Map.of(rated.item(), new Billed(0, 400, 0))))
+                .isEmpty();
+        assertThat(rated.correction(Map.of(rated.item(), new Billed(0, 1000, -1))))
+                .isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.billing.catalog.TestingCatalog;
 import io.penstock.billing.payment.PayingTest;
+import io.penstock.billing.payment.stripe.TestingStripe.Fault;
 import io.penstock.billing.testing.TestingControlPlane.Answer;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
@@ -127,5 +128,28 @@ class CardUpgradeTest extends PayingTest {
         plans.firstPaidPlan("payment");
         upgrade().expect(200);
         assertThat(stripe.charged(card)).containsExactly(2900L);
+    }
+
+    @Test
+    void aCardThatIsDeclinedForGoodIsNoPaymentInAdvance() {
+        stripe.decline(card, "stolen_card");
+        upgrade().expect(402);
+        plans.firstPaidPlan("payment");
+
+        assertThat(upgrade().expect(402).get("detail").asText()).contains("Enter a card, or transfer 29.00 USD");
+    }
+
+    @Test
+    void anUnconfirmedChargeIsCancelledAndTheNextTryChargesOnce() {
+        stripe.faults(request -> request.endsWith("/confirm") ? Fault.RATE_LIMITED : Fault.NONE);
+        assertThat(upgrade().expect(402).get("detail").asText()).contains("did not confirm");
+        assertThat(invoices()).isEmpty();
+
+        stripe.reset();
+        upgrade().expect(200);
+        pass(Duration.ofHours(1));
+
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+        assertThat(stripe.refunded(card)).isEmpty();
     }
 }

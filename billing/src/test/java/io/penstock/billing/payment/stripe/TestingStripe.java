@@ -206,6 +206,11 @@ public final class TestingStripe implements AutoCloseable {
         }
     }
 
+    /** Sets fields of any object, given as JSON. */
+    synchronized void change(String id, String fields) throws IOException {
+        objects.get(id).setAll((ObjectNode) JSON.readTree(fields));
+    }
+
     /** The amounts taken from the card. */
     public synchronized List<Long> charged(String card) {
         return amounts(intents(card, "succeeded"));
