@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -72,6 +73,26 @@ func TestPastedKeysNameTheirFault(t *testing.T) {
 		}
 		if fault := rule.Fault(public) + rule.Fault(public+"\n"); fault != "" {
 			t.Error(fault)
+		}
+	}
+}
+
+func TestRulesAtTheirEdges(t *testing.T) {
+	longest := strings.Repeat("a", 255)
+	for _, each := range []struct {
+		rule      interface{ Fault(string) string }
+		good, bad []string
+	}{
+		{StreamName, []string{longest, "ä"}, []string{longest + "a", "", "a.b", "a/b", "a*"}},
+		{SchemaName, []string{" " + longest, "a/b:.c"}, []string{longest + "a", " ", ":.a", "a\x01"}},
+		{LiteralSubject, []string{"a.b*"}, []string{"a.*", "a.>", "a..b", "a b"}},
+		{Filter, []string{"", longest, "a.>"}, []string{">.a"}},
+		{CIDR, []string{"203.0.113.0/24", "2001:db8::/32"}, []string{"203.0.113.1", "203.0.113.0/33"}},
+	} {
+		for _, value := range append(each.good, each.bad...) {
+			if fault := each.rule.Fault(value); (fault == "") != slices.Contains(each.good, value) {
+				t.Errorf("%T %q: %q", each.rule, value, fault)
+			}
 		}
 	}
 }
