@@ -5,8 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.Checkpointed;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.TestingSimCluster.Node;
+import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.repair.GroupCopies;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.LostMessages;
@@ -15,16 +19,25 @@ import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.store.CopyThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage that nobody has noticed yet does not spread with copies; where no replica is sound, all else goes on. */
 class DamagedCopyTest {
@@ -143,6 +156,66 @@ class DamagedCopyTest {
         }
         assertAllSound();
         assertThat(counted(RepairCounts::unmendable)).isZero();
+    }
+
+    /** Gives the node the copies of a real one, which ask the leader for a checkpoint and for its files in pieces. */
+    private void copyByQuestions(Node node, Executor background) {
+        TestingSimCluster.Part part = node.groups.getFirst();
+        CheckpointParts rounds = new CheckpointParts() {
+            @Override
+            public void add(Checkpointed added) {}
+
+            @Override
+            public void remove(Checkpointed removed) {}
+
+            @Override
+            public CompletableFuture<Boolean> round() {
+                CompletableFuture<Boolean> durable = new CompletableFuture<>();
+                TestingCheckpoint.write(part.log, part.stores, part.parts, () -> durable.complete(true));
+                return durable;
+            }
+        };
+        part.engine.copies(new GroupCopies(
+                part.engine.context(),
+                node.hosts.groups(),
+                part.stores.transfer(),
+                CopyThrottle.unlimited(),
+                rounds,
+                background));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepairFetchesALargeFileFromTheLeaderInPieces(boolean upgraded) throws InterruptedException {
+        nodes.clusterVersion = upgraded ? Integer.MAX_VALUE : ClusterFeature.STATE_PARTS.version() - 1;
+        String large = payload(published + 1) + "0123456".repeat(320_000);
+        nodes.publish("s.1", large, "large");
+        checkpoint();
+        Node follower = nodes.nodes.get(nodes.follower());
+        BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+        AtomicInteger fetching = new AtomicInteger();
+        follower.loops.fromOtherThreads = steps::add;
+        copyByQuestions(nodes.leader(), Runnable::run);
+        copyByQuestions(follower, fetch -> {
+            fetching.incrementAndGet();
+            Thread.ofPlatform().daemon().start(() -> {
+                fetch.run();
+                steps.add(fetching::decrementAndGet);
+            });
+        });
+
+        flip(follower.name, published + 1);
+        scrub(follower.name);
+        for (int i = 0; i < 200; i++) {
+            if (fetching.get() > 0) {
+                steps.poll(1, TimeUnit.MINUTES).run();
+            }
+            nodes.cluster.run(SECOND / 10);
+        }
+
+        assertThat(unreadable(follower.name)).isEmpty();
+        StreamMachine repaired = follower.engine.streams().all().iterator().next();
+        assertThat(Stored.payload(repaired.store().load(published + 1))).isEqualTo(large);
     }
 
     @Test

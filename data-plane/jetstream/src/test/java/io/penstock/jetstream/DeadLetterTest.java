@@ -272,6 +272,25 @@ class DeadLetterTest {
                 .endsWith("orders.again -> stream ORDERS -> dead letters on dead.orders -> stream DEAD");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'subject_transforms':[{'src':'live.x'},{'src':'dead.*','dest':'in.$1'}] | in.orders   | true
+        'subject_transforms':[{'src':'live.x'},{'src':'dead.*','dest':'in.$1'}] | dead.orders | false
+        'subject_transforms':[{'src':'dead.x'}]                                 | >           | false
+        'filter_subject':'dead.x'                                               | >           | false
+        'external':{'api':'far'}                                                | >           | false
+        """)
+    void followsASourcesFiltersAndTransformsInSearchOfALoop(String source, String filter, boolean loop) {
+        target("");
+        node.create("ALL", "'sources':[{'name':'DEAD'," + source + "}]");
+        JsonNode answer = new TestingWorker(node, "ALL", "c").put(DEAD + ",\"filter_subject\":\"" + filter + "\"");
+        if (loop) {
+            assertThat(refusal(answer)).endsWith("stream DEAD -> stream ALL");
+        } else {
+            assertThat(error(answer)).isZero();
+        }
+    }
+
     @Test
     void endsALoopThatALaterChangeMakes() {
         orders("workqueue", "");

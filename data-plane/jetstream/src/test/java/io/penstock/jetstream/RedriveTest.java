@@ -177,11 +177,37 @@ class RedriveTest {
         {"all":true,"rate":1000001}      | messages a second
         {"all":true,"subject":"a.*"}     | without wildcards
         {"all":true,"subject":"nowhere"} | no stream takes
+        {"sequences":[null]}             | 1 to 1000 sequences
+        {"all":true,"rate":-1}           | messages a second
+        {"cancel":true,"dry_run":true}   | no other fields
+        {"cancel":true,"rate":1}         | no other fields
+        {"cancel":true,"subject":"a"}    | no other fields
         {"cancel":true}                  | no redrive to cancel
         """)
     void refusesABadRequestWithItsCause(String body, String cause) {
         fail("workqueue", 1);
         assertThat(redrive(body).at("/error/description").asText()).contains(cause);
+        assertThat(worker.stored("DEAD")).hasSize(1);
+    }
+
+    @Test
+    void takesAThousandSequencesAndAMillionMessagesASecond() {
+        fail("workqueue", 1);
+        String most = "{\"dry_run\":true,\"rate\":1000000,\"sequences\":[1" + ",1".repeat(999);
+        assertThat(redrive(most + "]}").path("matched").asInt()).isOne();
+        assertThat(redrive(most + ",1]}").at("/error/description").asText()).contains("1 to 1000 sequences");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'subjects':['dead.>'],'deny_delete':true | does not allow deleting
+        'subjects':['dead.>'],'sealed':true      | does not allow deleting
+        'subjects':['other']                     | no stream takes
+        """)
+    void refusesWhenTheDeadLettersCannotLeaveTheirStream(String settings, String cause) {
+        fail("workqueue", 1);
+        node.update("DEAD", settings);
+        assertThat(redrive("{\"all\":true}").at("/error/description").asText()).contains(cause);
         assertThat(worker.stored("DEAD")).hasSize(1);
     }
 

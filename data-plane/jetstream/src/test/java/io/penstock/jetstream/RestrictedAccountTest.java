@@ -121,6 +121,30 @@ class RestrictedAccountTest {
     }
 
     @Test
+    void aPublishAboveThePayloadLimitIsAnsweredForAStreamThatAcknowledges() {
+        node.create("QUIET", "'no_ack':true");
+        DroppedPublishes dropped = new DroppedPublishes(node.hosts);
+        Inbox inbox = node.inbox();
+
+        dropped.tooLarge("A", "QUIET", inbox.subject, 1024);
+        dropped.restricted("A", "S", inbox.subject);
+        node.loop.runAll();
+        assertThat(inbox.messages).isEmpty();
+
+        for (int answers : List.of(256, 512)) {
+            for (int i = 0; i < 257; i++) {
+                dropped.tooLarge("A", "S", inbox.subject, 1024);
+            }
+            node.loop.runAll();
+            assertThat(inbox.messages).hasSize(answers);
+        }
+        JsonNode answer = TestingSimNode.json(inbox.take());
+        assertThat(error(answer)).isEqualTo(10054);
+        assertThat(answer.at("/error/description").asText()).contains("1024 bytes");
+        assertThat(answer.get("stream").asText()).isEqualTo("S");
+    }
+
+    @Test
     void theInactivityThresholdStartsAgainAfterASuspension() {
         node.createConsumer("S", "c", "\"inactive_threshold\":3000000000");
         node.loop.advance(2 * SECOND);

@@ -1,10 +1,14 @@
 package io.penstock.jetstream;
 
+import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.StreamSubjects;
+import io.penstock.broker.internal.StreamTrace;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +35,21 @@ final class TestingInternalClient implements InternalClient {
 
     PublishRights rights = PublishRights.ALL;
 
+    /** If set, the publisher in place of {@link #sender} and {@link #rights}. */
+    MessageOrigin origin;
+
+    /** If set, messages with headers are traced. */
+    StreamTrace trace;
+
+    /** A subject that no subscriber may receive, or null. */
+    String withheld;
+
+    /** The stream that takes any subject, or null. */
+    StreamSubjects taker;
+
+    /** The prefix of the account's only export, or null. */
+    String exported;
+
     TestingInternalClient(String account) {
         this.account = account;
         this.sender = account;
@@ -39,6 +58,16 @@ final class TestingInternalClient implements InternalClient {
     @Override
     public String account() {
         return account;
+    }
+
+    @Override
+    public StreamSubjects streamFor(String subject) {
+        return taker;
+    }
+
+    @Override
+    public boolean exportsBelow(String prefix) {
+        return prefix.equals(exported);
     }
 
     @Override
@@ -80,9 +109,24 @@ final class TestingInternalClient implements InternalClient {
             }
             queues.add(sub.queue.isEmpty() ? " " : sub.queue);
             any = true;
-            sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload, pauses, sender, rights));
+            sub.handler.onMessage(
+                    new TestingMessage(subject, reply, headers, payload, pauses, sender, rights).from(origin, trace));
         }
         return any;
+    }
+
+    @Override
+    public Outcome offer(
+            Authority authority,
+            long recipient,
+            String route,
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] payload) {
+        return subject.equals(withheld)
+                ? Outcome.WITHHELD
+                : InternalClient.super.offer(authority, recipient, route, subject, reply, headers, payload);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.broker.internal.StreamTrace;
 import java.util.function.Supplier;
 
 /** A message on its way to a handler, from a client of an account. */
@@ -18,7 +19,9 @@ record TestingMessage(
         String account,
         PublishRights rights,
         StreamLeaders.Admitted admitted,
-        int moveMark)
+        int moveMark,
+        MessageOrigin sender,
+        StreamTrace trace)
         implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
     static final String MANAGEMENT_INBOX = "_INBOX.management";
@@ -35,15 +38,28 @@ record TestingMessage(
             Supplier<ReadPause> pauses,
             String account,
             PublishRights rights) {
-        this(subject, reply, headers, payload, pauses, account, rights, null, MoveMark.NONE);
+        this(subject, reply, headers, payload, pauses, account, rights, null, MoveMark.NONE, null, null);
     }
 
     TestingMessage with(StreamLeaders.Admitted by) {
-        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, by, moveMark);
+        return new TestingMessage(
+                subject, reply, headers, payload, pauses, account, rights, by, moveMark, sender, trace);
     }
 
     TestingMessage marked(int mark) {
-        return new TestingMessage(subject, reply, headers, payload, pauses, account, rights, admitted, mark);
+        return new TestingMessage(
+                subject, reply, headers, payload, pauses, account, rights, admitted, mark, sender, trace);
+    }
+
+    /** Either may be null: for a client with {@link #rights}, and for no trace. */
+    TestingMessage from(MessageOrigin user, StreamTrace step) {
+        return new TestingMessage(
+                subject, reply, headers, payload, pauses, account, rights, admitted, moveMark, user, step);
+    }
+
+    @Override
+    public StreamTrace traceStream(String stream) {
+        return trace;
     }
 
     @Override
@@ -73,6 +89,9 @@ record TestingMessage(
 
     @Override
     public MessageOrigin origin() {
+        if (sender != null) {
+            return sender;
+        }
         String kind = MANAGEMENT_INBOX.equals(reply) ? MessageOrigin.MANAGEMENT : "Client";
         return new MessageOrigin(
                 kind,

@@ -22,7 +22,7 @@ final class TestingServer implements AutoCloseable {
 
     final JetStream jetStream;
     AccountListener accounts;
-    private final InternalClient client = locked(new TestingInternalClient("A"));
+    final InternalClient client = locked(new TestingInternalClient("A"));
     private final InternalClient system = locked(new TestingInternalClient("$SYS"));
     private int inboxes;
 

@@ -24,6 +24,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tar archives that real servers seldom or never write. Real ones are restored in TarRestoreWireTest. */
@@ -75,8 +76,11 @@ class TarSnapshotTest {
 
     /** An index of version 1 for block 1, which ends as this one does. */
     private static byte[] index(long first, long last, byte[] block) {
-        byte[] body =
-                join(numbers(11, 1, 0, 0, first, 0, last, 0, 0, 1, 1, 0, first, 0, last, 0, 0, 1), lastEight(block));
+        return hashed(
+                join(numbers(11, 1, 0, 0, first, 0, last, 0, 0, 1, 1, 0, first, 0, last, 0, 0, 1), lastEight(block)));
+    }
+
+    private static byte[] hashed(byte[] body) {
         HighwayHash hash = new HighwayHash("OLD");
         hash.update(body, 0, body.length);
         return join(
@@ -149,6 +153,28 @@ class TarSnapshotTest {
 
         files.get("msgs/index.db")[4] = 4;
         assertThat(restore(tar())).as("with a damaged index").containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    /** A node of the bitmap has 64 words in its first version, and 32 later. */
+    @ParameterizedTest
+    @CsvSource({"1, 1, 64", "2, 2, 32", "3, 2, 32", "4, 2, 32"})
+    void eachVersionOfTheIndexListsSubjectsAndDeletedMessages(int version, int bitmap, int words) throws Exception {
+        byte[] block = block(1, 3, 1, 2, 3, 65, 66, 67);
+        ByteBuffer deleted = ByteBuffer.allocate(20 + 8 * words).order(ByteOrder.LITTLE_ENDIAN);
+        deleted.put((byte) 22)
+                .put((byte) bitmap)
+                .putInt(1)
+                .putInt(2)
+                .putLong(0)
+                .putLong(1 << 2)
+                .putLong(1 << 2);
+        byte[] subjects = join(numbers(2, 1, 's', 3, 1, 1, 1, 't', 1, 1), version == 4 ? numbers(1) : numbers());
+        byte[] blocks = join(numbers(1, 1, 0, 1, 0, 67, 0, 2), new byte[Math.min(version, 3) - 1], deleted.array());
+        files.put("msgs/1.blk", block);
+        files.put(
+                "msgs/index.db",
+                hashed(join(numbers(11, version, 0, 0, 1, 0, 67, 0), subjects, blocks, numbers(1), lastEight(block))));
+        assertThat(restore(tar())).containsExactly(1L, 3L, 65L, 67L);
     }
 
     @Test
