@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -308,6 +310,65 @@ class JournalTest {
             try (Journal after = open(disk.processDeath())) {
                 assertHolds(after.group(0), 1, 2, 100);
             }
+        }
+    }
+
+    @Test
+    void neverReadsAnEntryThatWasDamagedWhileOpen() throws IOException {
+        TestingDisk disk = new TestingDisk();
+        try (Journal journal = open(disk)) {
+            JournalGroup group = journal.group(0);
+            append(group, 60, 100);
+            Path path = segments(disk).getFirst();
+            byte[] whole = disk.bytes(path);
+            try (DiskFile file = disk.open(path)) {
+                List<Integer> damaged = new ArrayList<>();
+                for (int at = 1_000; at < 1_000 + 2 * Frame.HEADER + 100; at += 7) {
+                    file.writeFully(ByteBuffer.wrap(new byte[] {(byte) (whole[at] ^ 16)}), at);
+                    damaged.add(unreadable(group));
+                    file.writeFully(ByteBuffer.wrap(whole, at, 1).slice(), at);
+                }
+                assertThat(damaged).contains(1).isSubsetOf(0, 1);
+                assertHolds(group, 1, 60, 100);
+                file.truncate(1_000);
+                assertThat(unreadable(group)).isGreaterThan(1);
+            }
+        }
+    }
+
+    /** How many entries are reported as damaged. The others must be right. */
+    private static int unreadable(JournalGroup group) {
+        JournalReader reader = group.reader();
+        int damaged = 0;
+        for (long index = 1; index <= group.lastIndex(); index++) {
+            try {
+                JournalEntry read = reader.read(index);
+                assertThat(read.payload()).isEqualTo(entry(index, 100).payload());
+                assertThat(List.of(read.term(), read.timestampNanos())).containsExactly(1L, index * 10);
+            } catch (CorruptRecordException e) {
+                damaged++;
+            }
+        }
+        return damaged;
+    }
+
+    @Test
+    void storesAnEntryInPartsAsOneAndTakesNothingOnceClosed() {
+        TestingDisk disk = new TestingDisk();
+        JournalGroup group;
+        try (Journal journal = open(disk)) {
+            group = journal.group(0);
+            ByteBuffer[] parts = {ByteBuffer.wrap(new byte[] {0, 1, 2}, 1, 2), ByteBuffer.wrap(new byte[] {3})};
+            group.appendParts(1, 5, 70, parts, false);
+            group.force();
+        }
+        assertThatThrownBy(() -> group.append(entry(2, 10), false))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("closed");
+        try (Journal journal = open(disk)) {
+            assertThat(journal.group(0).read(1))
+                    .usingRecursiveComparison()
+                    .isEqualTo(new JournalEntry(1, 5, (byte) 0, 70, new byte[] {1, 2, 3}, 3));
         }
     }
 

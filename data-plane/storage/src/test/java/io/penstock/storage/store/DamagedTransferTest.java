@@ -139,6 +139,14 @@ class DamagedTransferTest {
         assertThat(node.directory.scrub(read -> {})).isOne();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aScrubFindsItInACompressedSegment(Harm harm) throws IOException {
+        Node node = filled(true);
+        node.suffer(harm);
+        assertThat(node.directory.scrub(read -> {})).isOne();
+    }
+
     @Test
     void aScrubFindsSoundRecordsAtTheWrongPlace() throws IOException {
         Node node = filled(false);

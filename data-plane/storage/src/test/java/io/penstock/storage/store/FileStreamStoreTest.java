@@ -71,6 +71,35 @@ class FileStreamStoreTest {
         return directory.open(directory.list().getFirst());
     }
 
+    @Test
+    void neverCreatesOrOpensAStreamOverAnotherCopyOfIt() {
+        StoreDirectory directory = open(filled());
+        assertThatThrownBy(() -> directory.create("ACC", "orders", 5)).hasMessageContaining("exists already");
+        var stored = directory.list().getFirst();
+        try (StreamStore store = directory.open(stored)) {
+            assertThatThrownBy(() -> directory.open(stored)).hasMessageContaining("open already");
+            assertThat(store.load(MESSAGES).payload()).isEqualTo(payload(MESSAGES));
+        }
+    }
+
+    @Test
+    void findsEachMessageWhicheverByteOfAnIndexIsDamagedWhileOpen() {
+        TestingDisk filled = filled();
+        Path index = filled.files(".idx").getFirst();
+        for (int at = 0; at < filled.bytes(index).length; at += 37) {
+            TestingDisk disk = filled.processDeath();
+            try (StreamStore store = reopen(disk)) {
+                byte[] bytes = disk.bytes(index);
+                bytes[at] ^= 4;
+                disk.overwrite(index, bytes);
+                assertThat(store.subjectOf(9)).isEqualTo("s.2");
+                assertThat(store.sequenceAt(85)).isEqualTo(9);
+                assertThat(assertRightOrReported(store, index)).isZero();
+            }
+        }
+        assertThat(metrics.damagedCount()).isPositive();
+    }
+
     /** Every message is right or reported as damaged, with its file; answers how many are damaged. */
     private static int assertRightOrReported(StreamStore store, Path file) {
         int damaged = 0;
