@@ -68,12 +68,114 @@ class AvroTest {
             {'name':'b','type':['int','int']} | Duplicate in union
             {'name':'b','type':[null,'int']} | in quotes
             {'name':'b','type':{'type':'enum','name':'E','symbols':['A','A']}} | Duplicate enum symbol
+            {'name':'b','type':'int','order':'up'} | "order" must be
+            {'name':'b','type':{'type':'fixed','name':'R','size':1}} | type 'R' is defined twice
+            {'name':'b','type':{'type':'fixed','name':'F','size':-1}} | number of bytes
+            {'name':'b','type':{'type':'fixed','name':'F','size':1.5}} | number of bytes
+            {'name':'b','type':{'type':'fixed','name':'F','size':4294967297}} | number of bytes
+            {'name':7,'type':'int'} | "name" must be given as a string
+            {'name':'b','type':'int','aliases':'c'} | "aliases" must be given as a list
+            {'name':'b','type':'int','aliases':['c',1]} | list of strings
             """)
     void reportsAMistakeWithItsLine(String field, String expected) {
         assertThatThrownBy(() -> avro(record("R", "\r\n{'name':'a','type':'null','default':null},\r\n" + field)))
                 .isInstanceOf(SchemaException.class)
                 .hasMessageStartingWith("line 3: ")
                 .hasMessageContaining(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'null' | null | 0
+            'boolean' | false | 'false'
+            'int' | 2147483647 | 2147483648
+            'long' | 2147483648 | 9223372036854775808
+            'long' | 1 | 1.5
+            'float' | 1.5 | '1.5'
+            'double' | '-Infinity' | 'inf'
+            'bytes' | '' | []
+            {'type':'enum','name':'E','symbols':['A']} | 'A' | 'B'
+            {'type':'array','items':'int'} | [1,2] | [1,'2']
+            {'type':'array','items':'int'} | [] | {}
+            {'type':'map','values':'int'} | {'a':1} | {'a':1,'b':null}
+            {'type':'map','values':'int'} | {} | []
+            {'type':'record','name':'I','fields':[{'name':'a','type':'int'},{'name':'b','type':'int','default':0}]} | {'a':1} | {'b':1}
+            {'type':'record','name':'I','fields':[{'name':'a','type':'int','default':0}]} | {} | {'a':'1'}
+            {'type':'record','name':'I','fields':[]} | {} | []
+            """)
+    void aDefaultMustFitItsType(String type, String fitting, String other) {
+        String schema = record("R", "{'name':'f','type':" + type + ",'default':%s}");
+        assertThat(problems(avro(schema.formatted(fitting)), avro(record("R", ""))))
+                .isEqualTo("none");
+        assertThatThrownBy(() -> avro(schema.formatted(other))).hasMessageContaining("default of field 'f'");
+    }
+
+    @Test
+    void aFullNameHasAtMost512Characters() {
+        String schema = "{'type':'fixed','size':0,'namespace':'n','name':'%s'}";
+        assertThat(avro(schema.formatted("a".repeat(510))).content()).contains("n.aaa");
+        assertThatThrownBy(() -> avro(schema.formatted("a".repeat(511)))).hasMessageContaining("512 characters");
+    }
+
+    @Test
+    void aTypeWithoutANamespaceStaysOutsideThatOfItsRecord() {
+        Definition schema =
+                avro(record("n.R", "{'name':'f','type':{'type':'fixed','name':'F','namespace':'','size':1}}"));
+        assertThat(new Schema.Parser()
+                        .parse(schema.content())
+                        .getField("f")
+                        .schema()
+                        .getFullName())
+                .isEqualTo("F");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'type':'fixed','name':'F','size':%s} | 1 | 2
+            {'type':'fixed','name':'F','size':4,'logicalType':'decimal','precision':4,'scale':%s} | 1 | 2
+            {'type':'array','items':'%s'} | int | long
+            {'type':'map','values':'%s'} | int | long
+            {'type':'%s','items':'int','values':'int'} | array | map
+            ['null','%s'] | int | long
+            """)
+    void aRepeatedTypeMustHaveTheSameEncoding(String type, String same, String other) {
+        String shared = record("Shared", "{'name':'f','type':" + type + "}");
+        var known = Map.of(1, avro(shared.formatted(same)));
+        Function<String, Definition> repeating =
+                part -> parse(SchemaType.AVRO, shared.formatted(part), known, new Reference("Shared", 1));
+        assertThat(repeating.apply(same).content()).isEqualTo(known.get(1).content());
+        assertThatThrownBy(() -> repeating.apply(other)).hasMessageContaining("is defined differently");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'boolean' | 01 | true
+            'double' | 000000000000f83f | 1.5
+            'string' | 04c3a9 | 'é'
+            {'type':'fixed','name':'F','size':2,'logicalType':'decimal','precision':4,'scale':1} | ff9c | -10.0
+            {'type':'array','items':'boolean'} | 040001020100 | [false,true,true]
+            """)
+    void decodesEachType(String type, String hex, String json) {
+        assertThat(decode(avro(type), hex)).isEqualTo(new Decoded.Json(quoted(json), null));
+    }
+
+    @Test
+    void saysWhereDecodingFailed() {
+        assertThat(decode(avro(record("R", "{'name':'f','type':'boolean'}")), "02"))
+                .isInstanceOf(Decoded.Failed.class)
+                .asString()
+                .contains("at $.f: ");
+    }
+
+    @Test
+    void refusesAReferenceToNothingOrToAnotherFormatAndAMessageType() {
+        var known = Map.of(1, parse(SchemaType.JSON, "{}"));
+        assertThatThrownBy(() -> parse(SchemaType.AVRO, "'int'", known, new Reference("r", 1)))
+                .hasMessageContaining("is JSON, not AVRO");
+        assertThatThrownBy(() -> parse(SchemaType.AVRO, "'int'", known, new Reference("r", 2)))
+                .hasMessageContaining("unknown schema 2");
+        assertThatThrownBy(() -> bound(avro("'int'"), Map.of(), Binding.Framing.PLAIN, "M"))
+                .hasMessageContaining("only for Protobuf");
     }
 
     @Test

@@ -94,6 +94,12 @@ class JsonSchemaTest {
     }
 
     @Test
+    void refusesAPayloadWithAByteOrderMarkAndARootThatIsNoSchema() {
+        assertThat(check(bound(json("true")), "\uFEFF{}")).contains("byte order mark");
+        assertThatThrownBy(() -> json("[]")).isInstanceOf(SchemaException.class).hasMessageContaining("object");
+    }
+
+    @Test
     void refusesAFileThatWasNotSavedAsUtf8() {
         assertThatThrownBy(() -> Samples.parse(SchemaType.JSON, "{\r\n'enum':['gr\uFFFDn']}"))
                 .hasMessageContainingAll("line 2", "UTF-8");

@@ -115,6 +115,20 @@ class PatternTest {
         assertThat(pattern.matches(other, new Budget(1_000))).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ^\\S$ | a | '\u00a0'
+            ^[^]$ | a | ab
+            ^a[]?$ | a | a]
+            ^[[]$ | [ | a
+            ^a\\cIb$ | a\tb | acIb
+            ^\\u{1F600}$ | 😀 | u
+            """)
+    void readsJavaScriptsSyntax(String source, String matching, String other) {
+        assertThat(compile(source).matches(matching, new Budget(1_000))).isTrue();
+        assertThat(compile(source).matches(other, new Budget(1_000))).isFalse();
+    }
+
     @Test
     void theFirstMatchBuildsTheAutomatonAndPaysWithATurnButNoSteps() {
         BoundedPattern pattern = compile("a{1000}b{1000}c{1000}d{995}");

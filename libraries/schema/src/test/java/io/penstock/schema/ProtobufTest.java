@@ -127,12 +127,99 @@ class ProtobufTest {
             message M { | end of file
             option (a) = 1 message M { int32 a = 1; } | expected ';'
             message M { oneof _a { optional int32 a = 1; } } | expected '='
+            message M { reserved 'a'; int32 a = 1; } | name is reserved
+            message M { int32 a = 19000; } | without 19000 to 19999
+            message M { int32 a = 19999; } | without 19000 to 19999
+            message M { enum E { A = 0; B = 0; } } | allow_alias
+            message M { option deprecated = 'yes'; } | option deprecated cannot be
+            message M { string a = 1 [ctype = NONE]; } | option ctype cannot be
             """)
     void reportsAMistakeWithItsLine(String mistake, String expected) {
         assertThatThrownBy(() -> proto("syntax = 'proto3'; /* one\r\ntwo */\r\n" + mistake))
                 .isInstanceOf(SchemaException.class)
                 .hasMessageStartingWith("line 3: ")
                 .hasMessageContaining(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            protobuf | api=Api duration=Duration empty=Empty field_mask=FieldMask source_context=SourceContext
+            protobuf | struct=Struct type=Type wrappers=BoolValue
+            type | calendar_period=CalendarPeriod color=Color datetime=DateTime dayofweek=DayOfWeek decimal=Decimal
+            type | expr=Expr fraction=Fraction interval=Interval latlng=LatLng localized_text=LocalizedText money=Money
+            type | month=Month phone_number=PhoneNumber postal_address=PostalAddress quaternion=Quaternion timeofday=TimeOfDay
+            """)
+    void eachOfGooglesFilesHasItsType(String folder, String files) {
+        for (String file : files.split(" ", -1)) {
+            String[] parts = file.split("=", -1);
+            Definition schema = proto("import 'google/%s/%s.proto'; message M { optional google.%s.%s f = 1; }"
+                    .formatted(folder, parts[0], folder, parts[1]));
+            assertThat(first(schema).getFile().getDependencies())
+                    .singleElement()
+                    .matches(imported -> imported.getName().endsWith("/" + parts[0] + ".proto"));
+        }
+    }
+
+    @Test
+    void thePrintedTextKeepsDefaultsNestedEnumsAndPublicImports() {
+        String text = quoted("""
+                import public 'google/protobuf/empty.proto'; import 'google/protobuf/any.proto';
+                option optimize_for = CODE_SIZE;
+                message M {
+                  enum E { option allow_alias = true; reserved 'OLD'; A = 1; B = 1; }
+                  optional string s = 18999 [default = 'a b'];
+                  optional bytes b = 20000 [default = 'a\\xff'];
+                  optional uint32 u = 3 [default = 4294967295];
+                  optional fixed64 l = 4 [default = 18446744073709551615];
+                  optional double d = 5 [default = -inf];
+                  optional float f = 536870911 [default = nan];
+                }
+                """);
+        var printed = SchemaParser.parse(SchemaType.PROTOBUF, proto(text).content(), List.of(), Map.of());
+        assertThat(proto(printed.text())).isEqualTo(proto(text));
+        Descriptor message = first(printed.definition());
+        assertThat(List.of("s", "b", "u", "l", "d", "f"))
+                .<Object>map(name -> message.findFieldByName(name).getDefaultValue())
+                .containsExactly("a b", ByteString.fromHex("61ff"), -1, -1L, Double.NEGATIVE_INFINITY, Float.NaN);
+        assertThat(message.findEnumTypeByName("E").isReservedName("OLD")).isTrue();
+        assertThat(message.getFile().getPublicDependencies())
+                .map(file -> file.getName())
+                .containsExactly("google/protobuf/empty.proto");
+        assertThat(message.getFile().getOptions().getOptimizeFor().name()).isEqualTo("CODE_SIZE");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            string f = 1; | 0a02c3a9 | {'f':'é'}
+            bytes f = 1; | 0a01ff | {'f':'/w=='}
+            bool f = 1; | 0801 | {'f':true}
+            float f = 1; | 0d0000c03f | {'f':1.5}
+            double f = 1; | 09000000000000f83f | {'f':1.5}
+            repeated uint32 f = 1; | 0a06ffffffff0f01 | {'f':[4294967295,1]}
+            map<fixed32, bool> f = 1; | 0a050dffffffff | {'f':{'4294967295':false}}
+            E f = 1; enum E { A = 0; } | 0807 | {'f':7}
+            optional int32 f = 1; optional int32 g = 2; | 0800 | {'f':0}
+            """)
+    void decodesEachType(String fields, String hex, String json) {
+        CompiledSchema schema =
+                CompiledSchema.compile(proto("syntax = 'proto3'; message M {" + fields + "}"), Map.of());
+        assertThat(schema.decode(Framing.PLAIN, null, HexFormat.of().parseHex(hex)))
+                .isEqualTo(new Decoded.Json(quoted(json), "M"));
+    }
+
+    @Test
+    void anotherPackageIsIncompatible() {
+        assertThat(problems(proto("package a; message M {}"), proto("package b; message M {}")))
+                .isEqualTo("package: the writer's package is 'b', the reader's 'a'");
+    }
+
+    @Test
+    void refusesTextThatIsNoSchema() {
+        assertThatThrownBy(() -> proto(" \n")).hasMessageContaining("is empty");
+        assertThatThrownBy(() -> proto("\0message M {}")).hasMessageContaining("not UTF-16");
+        assertThatThrownBy(() -> proto("message M {} // \uD83D")).hasMessageContaining("surrogate");
+        assertThatThrownBy(() -> proto("syntax = 'proto3';")).hasMessageContaining("declares nothing");
+        assertThatThrownBy(() -> proto("message " + "M".repeat(513) + " {}")).hasMessageContaining("512 characters");
     }
 
     @Test
@@ -153,6 +240,8 @@ class ProtobufTest {
             00 5001 | Order has no field number 10
             00 1a01ff | $.note: the text is not UTF-8
             00 1203120108 | $.order_lines.value.count: the data ends too early
+            00 0001 | a field number is out of range
+            00 888080801001 | a field number is out of range
             00 2affffffff07 | ends too early
             """)
     void checksTheMessageThatTheIndexesName(String hex, String expected) {
@@ -192,6 +281,8 @@ class ProtobufTest {
             optional int32 a = 1; map<int32, M> m = 2; | optional int64 renamed = 1; optional M added = 3; | none
             optional int32 a = 1; | oneof o { int32 a = 1; int32 b = 2; } | none
             optional int32 a = 1; | optional sint32 a = 1; | cannot be read as sint32
+            optional fixed32 a = 1; optional sfixed64 b = 2; | optional sfixed32 a = 1; optional fixed64 b = 2; | none
+            optional sfixed32 a = 1; | optional sfixed64 a = 1; | cannot be read as sfixed64
             `` | required int32 id = 1; | field 'id' (1) is required
             message N {} | `` | lacks message 'N'
             oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; } | M.b
