@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +114,67 @@ class AdvisorTest extends ApiTest {
                 .isEqualTo("Limit it to 70 MiB");
         assertThat(maxBytes()).isEqualTo(70 << 20);
         assertThat(api.get(tenant.accountPath() + "/streams/S").text("discard")).isEqualTo("new");
+    }
+
+    @Test
+    void findingsAreFilteredAndPaged() {
+        JsonNode ofConsumer = unlimitedConsumer();
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "T"));
+        assertThat(check()).hasSize(3);
+
+        assertThat(listed("?filter[stream]=S")).hasSize(2);
+        assertThat(listed("?filter[type]=stream&filter[consumer]=")).hasSize(2);
+        assertThat(listed("?filter[consumer]=C").findValuesAsText("kind"))
+                .containsExactly(ofConsumer.path("kind").asText());
+        assertThat(listed("?filter[id]=conn_1")).isEmpty();
+        assertThat(api.get(tenant.accountPath() + "/findings?filter[state]=all").status())
+                .isEqualTo(400);
+        String next = api.get(tenant.accountPath() + "/findings?page[size]=2").text("page.next");
+        assertThat(listed("?page[after]=" + next).valueStream().map(this::path))
+                .containsExactly(path(listed("").get(2)));
+    }
+
+    @Test
+    void aConsumersFixSetsUpDeadLetters() {
+        JsonNode finding = unlimitedConsumer();
+        assertThat(fix(api, finding, "", Map.of("fix", "other")).text("invalid_parameters.0.field"))
+                .isEqualTo("fix");
+        assertThat(fix(api, finding, "", Map.of("max_bytes", 1)).text("invalid_parameters.0.field"))
+                .isEqualTo("max_bytes");
+
+        assertThat(fix(api, finding, "", Map.of("fix", "keep_dead_letters")).text("applied"))
+                .isEqualTo("true");
+
+        ApiClient.Answer consumer = api.get(tenant.accountPath() + "/streams/S/consumers/C");
+        assertThat(consumer.text("max_deliver")).isEqualTo("5");
+        assertThat(consumer.body().path("dead_letter_subject").isTextual()).isTrue();
+        assertThat(listed("?filter[consumer]=C")).isEmpty();
+    }
+
+    @Test
+    void anExpiringCredentialIsIssuedAnew() throws SQLException {
+        String issuance = api.post(
+                        tenant.accountPath() + "/credentials", Map.of("name", "app"), "Idempotency-Key", "first")
+                .text("issuance.id");
+        PostgresResource.force(
+                "update issuance set issued_at = now() - interval '3 days', expires_at = now() + interval '1 hour' where id = '"
+                        + issuance + "'");
+        JsonNode finding = check().get(0);
+        assertThat(listed("?filter[id]=" + issuance).findValuesAsText("kind")).containsExactly("credential_expiring");
+
+        ApiClient.Answer fixed =
+                api.post(path(finding) + "/actions/fix", Map.of(), "If-Match", "*", "Idempotency-Key", "second");
+
+        assertThat(fixed.text("creds")).contains("NKEY SEED");
+        assertThat(api.get("/v1/issuances/" + issuance).text("state")).isEqualTo("active");
+        assertThat(listed("")).isEmpty();
+    }
+
+    private JsonNode unlimitedConsumer() {
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "S"));
+        api.post(tenant.accountPath() + "/streams/S/consumers", Map.of("name", "C", "max_deliver", -1));
+        check();
+        return listed("?filter[type]=consumer").get(0);
     }
 
     private JsonNode unlimitedStream() {

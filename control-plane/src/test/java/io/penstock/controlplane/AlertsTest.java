@@ -85,6 +85,12 @@ class AlertsTest extends ApiTest {
         lag(60, 50);
         lag(119, 50);
         assertThat(alerts().findValuesAsText("state")).containsExactly("pending");
+        Map.of("open", 1, "pending", 1, "firing", 0, "resolved", 0)
+                .forEach((state, count) -> assertThat(api.get(tenant.accountPath() + "/alerts?filter[state]=" + state)
+                                .body()
+                                .path("data"))
+                        .as(state)
+                        .hasSize(count));
 
         // Several control planes check the account at once.
         IntStream.range(0, 4)
@@ -94,8 +100,11 @@ class AlertsTest extends ApiTest {
         sampled(180, SampleOf.unlisted(0));
         lag(100, 0);
         assertThat(alerts().findValuesAsText("state")).containsExactly("firing");
+        String open = tenant.accountPath() + "/alerts?filter[state]=open";
+        assertThat(api.get(open).body().path("data")).hasSize(1);
         lag(240, 0);
         lag(300, 0);
+        assertThat(api.get(open).body().path("data")).isEmpty();
 
         assertThat(finished(hook.text("id"), 2).findValuesAsText("event"))
                 .containsExactlyInAnyOrder("alert.resolved", "alert.firing");
@@ -456,6 +465,21 @@ class AlertsTest extends ApiTest {
             return receiver.requests().size() == 2 ? true : null;
         });
         assertThat(received(1).at("/alert/resolution").asText()).isEqualTo("deleted");
+    }
+
+    @Test
+    void aRotatedSecretSignsTheNextNotice() {
+        ApiClient.Answer hook = webhook(tenant, receiver.url());
+        String actions = channels(tenant) + "/" + hook.text("id") + "/actions/";
+        assertThat(api.post(actions + "send-code", null).code()).isEqualTo("state_conflict");
+
+        String secret =
+                api.post(actions + "rotate", null, "Idempotency-Key", "k").text("secret");
+        api.post(actions + "test", null);
+
+        finished(hook.text("id"), 1);
+        assertThat(secret).isNotEqualTo(hook.text("secret"));
+        assertSigned(receiver.requests().getFirst(), secret);
     }
 
     private JsonNode received(int index) {

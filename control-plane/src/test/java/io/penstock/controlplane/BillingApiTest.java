@@ -259,6 +259,31 @@ class BillingApiTest extends ApiTest {
     }
 
     @Test
+    void anEstimateTakesOnlyPlainQuantities() {
+        Answer estimate = new ApiClient(base)
+                .get(
+                        "/v1/plans/estimates?egress_bytes=1&storage_bytes=99999999999999999&archive_bytes=3&connections=999999999");
+
+        assertThat(sent(estimate).path()).isEqualTo("/plans/estimates");
+        assertThat(sent(estimate).query())
+                .isEqualTo(Map.of(
+                        "egress_bytes",
+                        "1",
+                        "storage_bytes",
+                        "99999999999999999",
+                        "archive_bytes",
+                        "3",
+                        "connections",
+                        "999999999"));
+        for (String wrong : List.of(
+                "egress_bytes=1GB", "storage_bytes=100000000000000000", "connections=1000000000", "streams=1")) {
+            assertThat(new ApiClient(base).get("/v1/plans/estimates?" + wrong).status())
+                    .as(wrong)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
     void plansNeedNoSession() {
         Answer plans = new ApiClient(base).get("/v1/plans?currency=eur");
         assertThat(plans.status()).isEqualTo(200);

@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.activity.connection.NodeQuestions;
 import io.penstock.controlplane.monitoring.history.Sampler;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -122,5 +123,64 @@ class EdgeSitesTest extends ApiTest {
                         .raw()
                         .body())
                 .contains("connection.kicked", "a?b");
+    }
+
+    @Test
+    void aSiteTakesItsGivenDomainOnceAndGetsNoPassword() {
+        Tenant owner = Tenant.signedUp(base, "domains");
+        String all = owner.accountPath() + "/edge-sites";
+        ApiClient.Answer made = owner.api().post(all, Map.of("name", "Shop", "domain", "till"));
+
+        assertThat(made.text("domain")).isEqualTo("till");
+        assertThat(owner.api()
+                        .post(all, Map.of("name", "Other", "domain", "till"))
+                        .text("invalid_parameters.0.field"))
+                .isEqualTo("domain");
+        assertThat(owner.api()
+                        .post(
+                                "/v1/users/" + made.text("user_id") + "/actions/issue",
+                                Map.of("format", "password"),
+                                "Idempotency-Key",
+                                "k")
+                        .text("invalid_parameters.0.field"))
+                .isEqualTo("format");
+        assertThat(owner.api()
+                        .call(
+                                "PUT",
+                                owner.accountPath() + "/auth-callout",
+                                Map.of("service_user_id", made.text("user_id")),
+                                Map.of())
+                        .text("invalid_parameters.0.rule"))
+                .isEqualTo("kind");
+    }
+
+    @Test
+    void aSitesStatusHasItsLastDisconnectAndOnlyALaterRefusalOfALink() {
+        Tenant tenant = Tenant.signedUp(base, "edge-refused");
+        Answer site = add(tenant.api(), tenant, "Shop");
+        String key = tenant.api()
+                .post("/v1/users/" + site.text("user_id") + "/actions/issue", Map.of(), "Idempotency-Key", "k")
+                .text("issuance.user_public_key");
+        String event = "{key:'%1$s',type:'%2$s',kind:'%3$s',reason:'%1$s',connection_id:'n-1',user_key:'" + key
+                + "',connected_at:'2020-01-02T00:00:00Z',first_at:'%4$sT00:00:00Z',last_at:'%4$sT00:00:00Z'}";
+        String rows = String.join(
+                ",",
+                event.formatted("ended", "leaf_disconnect", "leaf", "2020-01-03"),
+                event.formatted("earlier", "login", "leaf", "2020-01-01"),
+                event.formatted("client", "login", "client", "2020-01-04"));
+        String status = "/v1/edge-sites/" + site.text("id") + "/status";
+
+        bean(TestingNodeQuestions.class)
+                .answer(tenant.account(), NodeQuestions.Operation.EVENTS, "rows:[" + rows + "]");
+        Answer ended = tenant.api().get(status);
+        assertThat(List.of(ended.text("state"), ended.text("last_disconnect_reason"), ended.text("last_refusal")))
+                .containsExactly("disconnected", "ended", "null");
+
+        bean(TestingNodeQuestions.class)
+                .answer(
+                        tenant.account(),
+                        NodeQuestions.Operation.EVENTS,
+                        "rows:[" + rows + "," + event.formatted("barred", "login", "leaf", "2020-01-04") + "]");
+        assertThat(tenant.api().get(status).text("last_refusal.reason")).isEqualTo("barred");
     }
 }

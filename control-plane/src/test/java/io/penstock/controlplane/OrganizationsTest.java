@@ -7,6 +7,7 @@ import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.SampleOf;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingUserDirectory;
 import io.quarkus.test.junit.QuarkusTest;
@@ -127,5 +128,57 @@ class OrganizationsTest extends ApiTest {
             JsonNode now = api.get("/v1/me").body().at("/onboarding/bootstrap");
             return "ready".equals(now.path("state").asText()) ? now : null;
         });
+    }
+
+    @Test
+    void anEmptyProjectIsDeletedUnlessItIsProtected() {
+        Tenant tenant = Tenant.signedUp(base, "projects");
+        ApiClient api = tenant.api();
+        String project = "/v1/projects/"
+                + api.post(
+                                "/v1/orgs/" + tenant.org() + "/projects",
+                                Map.of("name", "kept", "deletion_protection", true))
+                        .text("id");
+
+        assertThat(api.patch(project, Map.of("description", "d")).text("deletion_protection"))
+                .isEqualTo("true");
+        assertThat(api.delete(project).code()).isEqualTo("deletion_protected");
+        api.patch(project, Map.of("deletion_protection", false));
+        assertThat(api.delete(project).status()).isEqualTo(204);
+        assertThat(api.get(project).status()).isEqualTo(404);
+    }
+
+    @Test
+    void aNewAccountTakesItsMappingsAndDefaultPermissions() {
+        Tenant tenant = Tenant.signedUp(base, "mapped");
+        ApiClient.Answer made = tenant.api()
+                .post(
+                        "/v1/projects/" + tenant.project() + "/accounts",
+                        SampleOf.json(
+                                "name:'new',default_permissions:{publish:{deny:['no']}},mappings:[{subject:'a',destinations:[{subject:'b'}]}]"));
+
+        assertThat(made.text("default_permissions.publish.deny.0")).isEqualTo("no");
+        assertThat(made.text("mappings.0.destinations.0.subject")).isEqualTo("b");
+        assertThat(made.text("mappings.0.destinations.0.weight")).isEqualTo("100");
+    }
+
+    @Test
+    void aMemberIsNotInvitedAgainAndIsNamedInOneWay() {
+        Tenant tenant = Tenant.signedUp(base, "named");
+        String org = "/v1/orgs/" + tenant.org();
+
+        assertThat(tenant.api()
+                        .post(org + "/invitations", Map.of("email", tenant.email(), "role", "viewer"))
+                        .code())
+                .isEqualTo("already_exists");
+        Map<String, String> both = Map.of(
+                "email",
+                tenant.email(),
+                "principal_id",
+                tenant.api().get("/v1/me").text("user.id"),
+                "role",
+                "viewer");
+        assertThat(tenant.api().post(org + "/role-assignments", both).text("invalid_parameters.0.field"))
+                .isEqualTo("principal_id");
     }
 }

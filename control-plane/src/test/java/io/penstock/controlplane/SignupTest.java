@@ -190,6 +190,56 @@ class SignupTest extends ApiTest {
         assertThat(refused.code()).isEqualTo("csrf_failed");
     }
 
+    @Test
+    void aResendReplacesTheCodeFiveTimes() throws SQLException {
+        String email = address();
+        Answer signup = start(email);
+        mail(email, 1);
+        change(signup, "sent_count = 5, code_tries = 5, last_sent_at = now() - interval '60 seconds'");
+
+        assertThat(resend(signup).status()).isEqualTo(202);
+        assertThat(Long.parseLong(resend(signup).header("Retry-After"))).isBetween(1L, 60L);
+        change(signup, "last_sent_at = now() - interval '60 seconds'");
+        assertThat(resend(signup).header("Retry-After")).isEqualTo("86400");
+        assertThat(verify(signup, code(mail(email, 2))).status()).isEqualTo(200);
+        assertThat(resend(signup).code()).isEqualTo("state_conflict");
+    }
+
+    @Test
+    void aResendToAKnownAddressHasNoCode() throws SQLException {
+        String email = address();
+        directory.add(UUID.randomUUID().toString(), email, PASSWORD);
+        Answer signup = start(email);
+        mail(email, 1);
+        change(signup, "last_sent_at = now() - interval '60 seconds'");
+
+        assertThat(resend(signup).status()).isEqualTo(202);
+        assertThat(mail(email, 2).getSubject()).contains("already");
+    }
+
+    @Test
+    void codeAndLinkExpire() throws SQLException {
+        String token = "e".repeat(43);
+        Answer signup = startUnderFormerSecret(token);
+        change(signup, "code_expires_at = now(), link_expires_at = now()");
+
+        assertThat(verify(signup, "123456").code()).isEqualTo("state_conflict");
+        assertThat(new ApiClient(base)
+                        .post("/v1/signup/verify-link", Map.of("token", token, "password", PASSWORD))
+                        .code())
+                .isEqualTo("state_conflict");
+    }
+
+    private Answer resend(Answer signup) {
+        return new ApiClient(base).post("/v1/signup/" + signup.text("signup_id") + "/resend", null);
+    }
+
+    private static void change(Answer signup, String columns) throws SQLException {
+        assertThat(PostgresResource.force(
+                        "update signup set " + columns + " where id = '" + signup.text("signup_id") + "'"))
+                .isOne();
+    }
+
     private Answer start(String email) {
         Answer answer = new ApiClient(base).post("/v1/signup", Map.of("email", email, "organization_name", "Meridian"));
         assertThat(answer.status()).isEqualTo(202);

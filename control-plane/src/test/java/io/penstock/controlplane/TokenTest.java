@@ -12,6 +12,7 @@ import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -357,6 +359,81 @@ class TokenTest extends ApiTest {
     }
 
     /** The part that nobody shows: all but the prefix. */
+    @Test
+    void aServiceAccountHasTenLiveTokens() {
+        List<Answer> made = Stream.generate(() -> make(Map.of("scopes", List.of("*"))))
+                .limit(11)
+                .toList();
+        assertThat(made).extracting(Answer::status).endsWith(201, 409);
+
+        tenant.api().delete(path(made.getFirst()));
+        assertThat(make(Map.of("scopes", List.of("*"))).status()).isEqualTo(201);
+    }
+
+    @Test
+    void aPatchConfinesATokenToProjectsAndNetworks() {
+        Answer made = make(Map.of("scopes", List.of("*")));
+        String path = path(made);
+        String other = tenant.api()
+                .post("/v1/orgs/" + tenant.org() + "/projects", Map.of("name", "other"))
+                .text("id");
+
+        tenant.api().patch(path, Map.of("project_ids", List.of(other)));
+        assertThat(with(made).get(tenant.accountPath()).status()).isIn(403, 404);
+        Answer principal = with(made).get("/v1/principal");
+        assertThat(principal.body().at("/organizations/0/permissions")).isEmpty();
+        assertThat(principal
+                        .body()
+                        .at("/organizations/0/project_permissions/" + other)
+                        .toString())
+                .contains("streams:read");
+
+        assertThat(tenant.api()
+                        .patch(path, Map.of("name", "renamed", "project_ids", List.of()))
+                        .text("name"))
+                .isEqualTo("renamed");
+        assertThat(with(made).get(tenant.accountPath()).status()).isEqualTo(200);
+        tenant.api().patch(path, Map.of("cidrs", List.of("192.0.2.0/24")));
+        assertThat(with(made).get(tenant.accountPath()).status()).isIn(401, 403);
+    }
+
+    @Test
+    void aPersonRevokesOnlyTheirOwnPersonalToken() {
+        ApiClient member = tenant.join(base, "viewer", null);
+        Answer made = member.post(
+                "/v1/me/tokens",
+                Map.of("organization_id", tenant.org(), "name", "own", "scopes", List.of("*")),
+                "Idempotency-Key",
+                "k");
+        String path = path(made);
+
+        assertThat(tenant.api().delete(path).status()).isEqualTo(404);
+        assertThat(member.delete(path, "If-Match", "\"v99\"").status()).isEqualTo(412);
+        assertThat(with(made).get(tenant.accountPath()).status()).isEqualTo(200);
+        assertThat(member.delete(path).status()).isEqualTo(204);
+        assertThat(with(made).get(tenant.accountPath()).status()).isEqualTo(401);
+    }
+
+    @Test
+    void askingAboutSomebodyElseNeedsTheRightToSeeMembers() {
+        String check = "/v1/orgs/" + tenant.org() + "/permissions/check?permission=streams:read";
+        ApiClient narrow = with(make(Map.of("scopes", List.of("organization:read"))));
+
+        assertThat(narrow.get(check).text("reason")).endsWith("its scopes lack streams:read");
+        assertThat(narrow.get(check + "&principal=" + tenant.api().get("/v1/me").text("user.id"))
+                        .text("params.permission"))
+                .isEqualTo("members:read");
+        ApiClient members = with(make(Map.of("scopes", List.of("organization:read", "members:read"))));
+        assertThat(members.get(check + "&principal="
+                                + tenant.api().get("/v1/me").text("user.id"))
+                        .text("allowed"))
+                .isEqualTo("true");
+    }
+
+    private static String path(Answer made) {
+        return URI.create(made.header("Location")).getPath();
+    }
+
     private static String random(String secret) {
         return secret.substring(12, 40);
     }

@@ -3,6 +3,7 @@ package io.penstock.controlplane.testing;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.NodeQuestions;
+import io.penstock.controlplane.testing.Contract.Operation;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
@@ -19,6 +20,18 @@ public class TestingNodeQuestions implements NodeQuestions {
     public static final String CONNECTION = "node1-1";
 
     private final Map<String, ObjectNode> open = new ConcurrentHashMap<>();
+    private final Map<String, ObjectNode> prepared = new ConcurrentHashMap<>();
+    private final Map<String, ObjectNode> asked = new ConcurrentHashMap<>();
+
+    /** From now on the node gives this answer. */
+    public void answer(String accountId, Operation operation, String fields) {
+        prepared.put(accountId + operation, SampleOf.json(fields));
+    }
+
+    /** The latest such question. */
+    public ObjectNode asked(String accountId, Operation operation) {
+        return asked.get(accountId + operation);
+    }
 
     /** Connects a client or leaf link, which replaces the account's earlier one. */
     public void connect(String accountId, String id, String kind, String userKey, String name) {
@@ -63,6 +76,8 @@ public class TestingNodeQuestions implements NodeQuestions {
             case TRAFFIC -> empty.put("since", Instant.EPOCH.toString());
             case USERS, EVENTS -> empty;
         };
+        data = prepared.getOrDefault(accountId + operation, data);
+        asked.put(accountId + operation, question);
         return new Answers(data == null ? List.of() : List.of(new Part("NODE1", "n1", "", data)), List.of());
     }
 }

@@ -29,6 +29,15 @@ class HealthTest {
             {}                                                   | {'stall_reason':'dead_letter_refused'}    | 0   | fault  | dead_letter_refused
             {'num_pending':9}                                    | {'stall_reason':'paused'}                 | 900 | held   | paused
             {}                                                   | {'stall_reason':'something_new'}          | 0   | watch  | something_new
+            {}                                                   | {'stall_reason':'archive_unavailable'}    | 0   | fault  | archive_unavailable
+            {}                                                   | {'stall_reason':'keys_blocked'}           | 299 | watch  | keys_blocked
+            {}                                                   | {'stall_reason':'keys_blocked'}           | 300 | fault  | keys_blocked
+            {'num_redelivered':1,'num_ack_pending':99}           | {}                                        | 300 | watch  | behind
+            {'num_redelivered':1,'num_ack_pending':100}          | {}                                        | 300 | fault  | behind
+            {'num_ack_pending':100}                              | {}                                        | 300 | watch  | behind
+            {'num_pending':9,'num_ack_pending':1}                | -                                         | 0   | steady | -
+            {'num_pending':9,'config':{'deliver_subject':'d'}}   | -                                         | 0   | watch  | nobody_pulling
+            {'num_pending':9,'config':{'deliver_subject':'d'},'push_bound':true} | -                         | 0   | steady | -
             {'paused':true}                                      | -                                         | 0   | held   | paused
             {'num_ack_pending':5,'config':{'max_ack_pending':5}} | -                                         | 0   | watch  | ack_window_full
             {'num_pending':9}                                    | -                                         | 0   | watch  | nobody_pulling

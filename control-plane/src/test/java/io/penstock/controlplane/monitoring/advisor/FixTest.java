@@ -16,4 +16,19 @@ class FixTest {
     void needsThePermissionOfTheChangeByHand(Fix.Action action, String stream, String permission) {
         assertThat(action.permission(Target.ofStream(stream)).code()).isEqualTo(permission);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE_CONSUMER, consumers:write, false",
+        "SET_UP_DEAD_LETTERS, consumers:write, false",
+        "PAUSE_CONSUMER, consumers:write, false",
+        "DELETE_CONSUMER, consumers:write, true",
+        "REVOKE_CREDENTIAL, credentials:write, true",
+        "ISSUE_CREDENTIAL, credentials:write, false",
+        "RESTART_COUNT, credentials:write, false"
+    })
+    void onlyWhatCannotBeUndoneNeedsConfirmation(Fix.Action action, String permission, boolean confirmed) {
+        assertThat(action.permission(Target.account()).code()).isEqualTo(permission);
+        assertThat(action.needsConfirmation()).isEqualTo(confirmed);
+    }
 }

@@ -17,6 +17,7 @@ import io.penstock.controlplane.monitoring.advisor.Target;
 import io.penstock.controlplane.testing.SampleOf;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -211,5 +212,37 @@ class ConditionTest {
         Sample sample = new Sample("acct", SampleOf.START, List.of(), true, 0, usage, Optional.empty());
         assertThat(state(above(Metric.STORAGE_BYTES), Target.account(), sample))
                 .isEqualTo(new Condition.State.Unknown());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STREAM_BYTES, s, , false, 1, , there is no stream s. Did you mean S?",
+        "STREAM_BYTES, cache, , false, 1, , there is no stream cache. Did you mean KV_cache?",
+        "STREAM_BYTES, GONE, , false, 1, , there is no stream GONE.",
+        "STREAM_BYTES, S, , true, 2000000, ,",
+        "STREAM_BYTES, S, , false, , 80,",
+        "STREAM_BYTES, , , false, 2000000, ,",
+        "STREAM_MESSAGES, S, , false, , 80, a percentage needs a limit",
+        "STORAGE_BYTES, , , false, , 80,",
+        "CONSUMER_LAG, , C, false, 5000, ,",
+        "CONSUMER_LAG, KV_cache, C, false, 1, , there is no consumer C.",
+        "CONSUMER_ACK_PENDING, , , false, 999, ,",
+        "CONSUMER_ACK_PENDING, , , false, 1000, , its threshold is not below the limit"
+    })
+    void saysWhyARuleOnAMetricCannotFire(
+            Metric metric, String named, String reader, boolean below, Long threshold, Integer percent, String why) {
+        Sample sample =
+                account(0, stream("", "", consumer("", "")), stream("config:{name:'KV_cache',max_bytes:-1}", ""));
+        String warning =
+                warning(new Condition(List.of(), metric, named, reader, below, threshold, percent, "0s"), sample);
+        assertThat(warning).matches(why == null ? "" : Pattern.quote("The rule cannot fire: " + why) + ".*");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONSUMER_STUCK, , false", "CONSUMER_STUCK, C, false", "STREAM_FULL, , false", "STREAM_FULL, C, true"})
+    void aFindingOnAStreamNeverFiresForAConsumer(FindingKind kind, String reader, boolean warns) {
+        var rule = new Condition(List.of(kind), null, "S", reader, false, null, null, "0s");
+        assertThat(warning(rule, account(0, stream("", "", consumer("", "")))))
+                .isEqualTo(warns ? "The rule cannot fire: none of its kinds of finding is about a consumer." : "");
     }
 }

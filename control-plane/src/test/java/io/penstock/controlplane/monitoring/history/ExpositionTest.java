@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpositionTest {
     private static final String LABELS = "account=\"prod\",account_id=\"acct\"";
@@ -73,6 +75,47 @@ class ExpositionTest {
     void anOverdueSampleGivesNoFigures() {
         assertThat(text(new Exposition(1, true, true), 61).lines().filter(line -> !line.startsWith("#")))
                 .containsExactly("penstock_account_sampled{" + LABELS + "} 0.0");
+    }
+
+    @Test
+    void eachFigureHasItsOwnName() {
+        sample = Infos.sample(
+                START,
+                List.of(),
+                stream(
+                        "S",
+                        "{'state':{'messages':5,'bytes':600,'last_seq':70,'consumer_count':1}}",
+                        consumer(
+                                "c",
+                                "{'num_pending':4,'num_ack_pending':2,'num_waiting':3,'delivered':{'consumer_seq':20}}",
+                                "{'acks':11,'redeliveries':12}",
+                                0)));
+        assertThat(text(new Exposition(1, true, true), 7)
+                        .replaceAll("\\{.*}", "")
+                        .replace("penstock_", "")
+                        .lines())
+                .contains(
+                        "account_sample_age_seconds 7.0",
+                        "account_storage_bytes 1000.0",
+                        "account_memory_bytes 0.0",
+                        "stream_bytes 600.0",
+                        "stream_consumers 1.0",
+                        "stream_received_messages_total 70.0",
+                        "consumer_lag_messages 6.0",
+                        "consumer_ack_pending_messages 2.0",
+                        "consumer_waiting_pulls 3.0",
+                        "consumer_deliveries_total 20.0",
+                        "consumer_acks_total 11.0",
+                        "consumer_redeliveries_total 12.0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dead_letter_refused, 0", "filter_matches_nothing, 1", "paused, 2", "'', 3"})
+    void healthIsANumberThatRisesAsItGetsBetter(String stall, int level) {
+        sample = Infos.sample(
+                START, List.of(), stream("S", "{}", consumer("c", "{}", "{'stall_reason':'" + stall + "'}", 0)));
+        assertThat(text(new Exposition(1, true, true), 0).replaceAll("\\{.*}", ""))
+                .contains("consumer_health " + level + ".0");
     }
 
     private String text(Exposition exposition, int secondsLater) {

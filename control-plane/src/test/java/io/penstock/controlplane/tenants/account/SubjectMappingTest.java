@@ -32,4 +32,19 @@ class SubjectMappingTest {
         assertThat(refusal(() -> SubjectMapping.checked(List.of(new SubjectMapping("a", to)))))
                 .isEqualTo(field);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "b.*, c.$1,",
+        "a, c, mappings[1].subject",
+        "$SYS.a, c, mappings[1].subject",
+        "b, c..d, mappings[1].destinations[0].subject",
+        "b, , mappings[1].destinations[0].subject"
+    })
+    void aSubjectOfTheAccountIsMappedOnceAndToASubject(String subject, String destination, String field) {
+        var mappings = List.of(
+                new SubjectMapping("a", List.of(new SubjectMapping.Destination("z", null, null))),
+                new SubjectMapping(subject, List.of(new SubjectMapping.Destination(destination, null, null))));
+        assertThat(refusal(() -> SubjectMapping.checked(mappings))).isEqualTo(field);
+    }
 }

@@ -1,11 +1,15 @@
 package io.penstock.controlplane.tenants.group;
 
+import static io.penstock.controlplane.testing.Refusals.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.support.problem.ProblemException;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TemplateCheckTest {
     @Test
@@ -49,5 +53,28 @@ class TemplateCheckTest {
         for (String bad : List.of("", "a..b", ".a", "a.", "a.>.b", "a b c", "a\tb", "a ")) {
             assertThat(TemplateCheck.isPattern(bad)).as(bad).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, 0, 5,",
+        "-2, 0, 0, template.subscriptions",
+        "0, -2, 0, template.payload_bytes",
+        "0, 0, -2, template.data_bytes"
+    })
+    void aLimitIsAtLeastMinusOne(long subscriptions, long payload, long data, String refused) {
+        var template = new ScopeTemplate(null, null, null, subscriptions, payload, data, null, null, null, null);
+        assertThat(refusal(() -> new TemplateCheck().validate(template))).isEqualTo(refused);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 90s,", "1001, 90s, template.subscribe.deny", "1, soon, template.responses.ttl"})
+    void listsAreBoundedAndResponsesHaveADuration(int entries, String ttl, String refused) {
+        var permissions = new PermissionSet(
+                null,
+                new ScopeTemplate.SubjectPermission(null, Collections.nCopies(entries, "a")),
+                new ScopeTemplate.ResponsePermission(1, ttl));
+        assertThat(refusal(() -> new TemplateCheck().validate(permissions.asTemplate())))
+                .isEqualTo(refused);
     }
 }
