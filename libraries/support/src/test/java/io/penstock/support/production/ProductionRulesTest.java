@@ -44,6 +44,11 @@ class ProductionRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             penstock.production=ON
+            quarkus.mailer.start-tls=OPTIONAL; quarkus.mailer.ssl=true
+            quarkus.mailer.start-tls=OPTIONAL; quarkus.mailer.host=localhost
+            quarkus.oidc.tls.verification=required
+            quarkus.tls.key-store.pem.0.cert=; quarkus.tls.key-store.p12.path=tls.p12
+            quarkus.datasource.jdbc.url=jdbc:postgresql://db.test/app; quarkus.datasource.jdbc.additional-jdbc-properties.sslmode=verify-full
             penstock.production=false; penstock.clock.movable=true
             penstock.production=; penstock.clock.movable=true
             quarkus.http.host=::1; quarkus.tls.key-store.pem.0.cert=
@@ -73,6 +78,12 @@ class ProductionRulesTest {
             penstock.broker.urls=127.0.0.1.test:4222 | without verified TLS
             penstock.regions=eu,us; penstock.region.us.broker-urls=nats://c.test | penstock.region.us.broker-urls
             penstock.websocket-urls=ws://a.test | use wss://
+            quarkus.datasource.jdbc.url=jdbc:postgresql://db.test/app?sslmode=verify-full&sslfactory=org.postgresql.ssl.NonValidatingFactory | does not verify
+            penstock.client-urls=nats://a.test | use tls://
+            penstock.identity-url=http://id.test | penstock.identity-url
+            penstock.traces.endpoint=http://traces.test | penstock.traces.endpoint
+            quarkus.keycloak.admin-client.server-url=http://id.test | admin-client.server-url
+            quarkus.mailer.trust-all=true | accepts any certificate
             penstock.mqtt-urls=mqtt://a.test | use mqtts://
             penstock.account-service.url=http://keys.test:8081 | use https://
             penstock.keystore.transit.url=http://vault.test | penstock.keystore.transit.url

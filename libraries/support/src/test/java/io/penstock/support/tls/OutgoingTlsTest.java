@@ -4,16 +4,20 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.quarkus.tls.CertificateUpdatedEvent;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import jakarta.enterprise.event.Event;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,13 +25,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -141,6 +150,51 @@ class OutgoingTlsTest {
     void aListenerTakesOnlyAKeyThatBelongsToItsCertificate() throws Exception {
         assertThat(ServedCertificates.of(store("a"), keys("a"))).hasSize(1);
         assertThatThrownBy(() -> ServedCertificates.of(store("a"), keys("b"))).hasMessageContaining("does not belong");
+    }
+
+    @Test
+    void aRenewalIsAnnouncedOnceAndNeverWithTheWrongKey() throws Exception {
+        TestingListener listener = new TestingListener(store("a"), keys("a"));
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        AtomicInteger announced = new AtomicInteger();
+        @SuppressWarnings("unchecked")
+        var updates = (Event<CertificateUpdatedEvent>) Proxy.newProxyInstance(
+                Event.class.getClassLoader(), new Class<?>[] {Event.class}, (_, _, _) -> announced.incrementAndGet());
+        var renewal = new CertificateRenewal(null, config(Map.of()), updates, Duration.ofNanos(1));
+        renewal.start(null, listener, OutgoingTls.of(Optional.empty()), meters);
+        try {
+            for (String step : List.of("a a 0 0", "b a 0 1", "b b 1 0", "b b 1 0")) {
+                String[] parts = step.split(" ", -1);
+                listener.changeTo(store(parts[0]), keys(parts[1]));
+                assertThat(announced).as(step).hasValue(Integer.parseInt(parts[2]));
+                assertThat(meters.get("penstock.file.reload.failing").gauge().value())
+                        .as(step)
+                        .isEqualTo(Double.parseDouble(parts[3]));
+            }
+        } finally {
+            renewal.stop(null);
+        }
+    }
+
+    @Test
+    void aCertificateIsNeverTrustedWithoutAHostNameOrForAClient() throws Exception {
+        var check = (X509ExtendedTrustManager)
+                OutgoingTls.of(Optional.of(directory.resolve("a.pem"))).trustManager();
+        X509Certificate[] chain = keys("a").getCertificateChain("own");
+
+        assertThatThrownBy(() -> check.checkServerTrusted(chain, "EC")).hasMessageContaining("host name");
+        assertThatThrownBy(() -> check.checkServerTrusted(chain, "EC", (Socket) null))
+                .hasMessageContaining("host name");
+        assertThatThrownBy(() -> check.checkClientTrusted(chain, "EC", (Socket) null))
+                .hasMessageContaining("outgoing");
+        assertThatThrownBy(() -> check.checkClientTrusted(chain, "EC", (SSLEngine) null))
+                .hasMessageContaining("outgoing");
+
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        assertThatThrownBy(() -> check.checkServerTrusted(chain, "EC", engine))
+                .isInstanceOf(CertificateException.class);
+        assertThat(engine.getSSLParameters().getEndpointIdentificationAlgorithm())
+                .isEqualTo("HTTPS");
     }
 
     @Test
