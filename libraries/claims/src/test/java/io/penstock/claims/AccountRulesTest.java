@@ -1,12 +1,19 @@
 package io.penstock.claims;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class AccountRulesTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_796_000_000L);
@@ -188,5 +195,165 @@ class AccountRulesTest {
         ValidationResults results = claims.validate(NOW);
         assertThat(results.isBlocking(false)).isTrue();
         assertThat(results.toString()).contains(findings);
+    }
+
+    private static final String OTHER =
+            NKeyPair.generate(KeyType.ACCOUNT, new SecureRandom()).publicKey();
+    private static final String USER =
+            NKeyPair.generate(KeyType.USER, new SecureRandom()).publicKey();
+
+    private static Arguments row(String finding, UnaryOperator<AccountClaimsBuilder> change) {
+        return arguments(finding, change);
+    }
+
+    private static Arguments exporting(
+            String finding, ShareKind kind, String responses, long threshold, Export.Latency latency, boolean trace) {
+        return row(
+                finding,
+                a -> a.exports(List.of(new Export(
+                        "e", "e", kind, false, Map.of(), responses, threshold, latency, 0, false, trace, "", ""))));
+    }
+
+    private static Arguments importing(
+            String finding, String from, String subject, String to, String local, ShareKind kind) {
+        return row(finding, a -> a.imports(List.of(new Import("i", subject, from, "", to, local, kind, false, false))));
+    }
+
+    private static Arguments flagged(String finding, String token, ShareKind kind, boolean share, boolean trace) {
+        return row(finding, a -> a.imports(List.of(new Import("i", "i", OTHER, token, "", "", kind, share, trace))));
+    }
+
+    private static Arguments callout(String finding, List<String> users, List<String> accounts, String xkey) {
+        return row(finding, a -> a.authorization(new ExternalAuthorization(users, accounts, xkey)));
+    }
+
+    static Stream<Arguments> shares() {
+        ShareKind service = ShareKind.SERVICE;
+        ShareKind stream = ShareKind.STREAM;
+        return Stream.of(
+                exporting("", service, "Chunked", 1, new Export.Latency(100, "r"), true),
+                exporting("", service, "Stream", 0, new Export.Latency(0, "r"), false),
+                exporting("error invalid type", ShareKind.UNKNOWN, "", 0, null, false),
+                exporting("error response type and threshold", stream, "Stream", 0, null, false),
+                exporting("error response type and threshold", stream, "", 1, null, false),
+                exporting("error invalid response type", service, "stream", 0, null, false),
+                exporting("error negative response threshold", service, "", -1, null, false),
+                exporting("error latency tracking", stream, "", 0, new Export.Latency(1, "r"), false),
+                exporting("error sampling", service, "", 0, new Export.Latency(101, "r"), false),
+                exporting("error sampling", service, "", 0, new Export.Latency(-1, "r"), false),
+                exporting("unportable the latency results", service, "", 0, new Export.Latency(1, "r.*"), false),
+                exporting("error allow_trace", stream, "", 0, null, true),
+                importing("error invalid type", OTHER, "i", "", "", ShareKind.UNKNOWN),
+                importing("error account to import from", "", "i", "", "", stream),
+                importing("mistake account to import from", USER, "i", "", "", stream),
+                importing("error local_subject replaces to", OTHER, "i", "t", "l", stream),
+                importing("error both, subject and local_subject", OTHER, "i.>", "", "l", stream),
+                flagged("", "", service, true, false),
+                flagged("", "", stream, false, true),
+                flagged("error sharing information", "", stream, true, false),
+                flagged("error allow_trace", "", service, false, true),
+                flagged("error import 'i' contains an invalid activation", "a.b.c", stream, false, false));
+    }
+
+    static Stream<Arguments> settings() {
+        return Stream.of(
+                callout("", List.of(USER), List.of("*"), ""),
+                callout("error external authorization cannot have accounts", List.of(), List.of(OTHER), ""),
+                callout("error auth user", List.of(OTHER), List.of(), ""),
+                callout("error allowed accounts can only be", List.of(USER), List.of(OTHER, "*"), ""),
+                callout("error allowed account '", List.of(USER), List.of(USER), ""),
+                callout("error xkey", List.of(USER), List.of(OTHER), OTHER),
+                row("", a -> a.trace(new MessageTrace("t", 100)).clusterTraffic("owner")),
+                row("", a -> a.trace(new MessageTrace("t", 0)).clusterTraffic("system")),
+                row("error the trace sampling", a -> a.trace(new MessageTrace("t", 101))),
+                row("error the trace sampling", a -> a.trace(new MessageTrace("t", -1))),
+                row("error the trace destination", a -> a.trace(new MessageTrace("t.*", 1))),
+                row("error cluster_traffic", a -> a.clusterTraffic("other")),
+                row("", a -> a.description("d".repeat(8192))),
+                row("error description and info_url", a -> a.description("d".repeat(8193))),
+                row(
+                        "error mapping 'a' has a weight",
+                        a -> a.mappings(Map.of("a", List.of(new WeightedMapping("b", -1, ""))))),
+                row(
+                        "mistake signing key",
+                        a -> a.signingKeys(List.of(new SigningKey(OTHER, null), new SigningKey(OTHER, null)))),
+                row(
+                        "unportable the limits of imports",
+                        a -> a.limits(new AccountLimits(
+                                -1, -1, -1, -2, -1, true, false, -1, -1, JetStreamClaimLimits.DISABLED, Map.of()))));
+    }
+
+    @ParameterizedTest(name = "{index} {0}")
+    @MethodSource({"shares", "settings"})
+    void gradesEachFinding(String finding, UnaryOperator<AccountClaimsBuilder> change) {
+        assertFinding(change.apply(account()).build().validate(NOW), finding);
+    }
+
+    /** @param finding the grade and the beginning of the first issue; empty for none */
+    static void assertFinding(ValidationResults results, String finding) {
+        if (finding.isEmpty()) {
+            assertThat(results.issues()).isEmpty();
+        } else {
+            String grade =
+                    results.isBlocking(false) ? "error " : results.mistakes().isEmpty() ? "unportable " : "mistake ";
+            assertThat(grade + results).startsWith(finding);
+        }
+    }
+
+    @Test
+    void anActivationMustFitTheKindAndTheExportersSubjectButMayHaveExpired() {
+        ActivationClaims grant =
+                ActivationClaims.of(importer.publicKey(), exporter.publicKey(), "far", ShareKind.SERVICE);
+        String token = JwtEncoder.encode(grant.withRegistered(grant.registered().expiringAt(6)), exporter, 5);
+        BiFunction<String, ShareKind, ValidationResults> checked = (subject, kind) -> account()
+                .imports(List.of(new Import("i", subject, exporter.publicKey(), token, "far", "", kind, false, false)))
+                .build()
+                .validate(NOW);
+        assertFinding(checked.apply("near", ShareKind.SERVICE), "");
+        assertFinding(checked.apply("far", ShareKind.STREAM), "error mismatch between token import type");
+    }
+
+    @Test
+    void everySettingOfSharesAndTracingSurvivesSigning() throws InvalidTokenException {
+        AccountClaims claims = account()
+                .exports(List.of(
+                        new Export(
+                                "a",
+                                "a.*",
+                                ShareKind.SERVICE,
+                                true,
+                                Map.of("*", 7L),
+                                "Stream",
+                                8,
+                                new Export.Latency(9, "r"),
+                                2,
+                                true,
+                                false,
+                                "d",
+                                "https://example.com"),
+                        new Export(
+                                "b",
+                                "b",
+                                ShareKind.SERVICE,
+                                false,
+                                Map.of(),
+                                "",
+                                0,
+                                new Export.Latency(0, "r"),
+                                0,
+                                false,
+                                true,
+                                "",
+                                "")))
+                .imports(List.of(
+                        new Import("c", "c", OTHER, "token", "to", "", ShareKind.SERVICE, true, false),
+                        new Import("d", "d", OTHER, "", "", "local", ShareKind.STREAM, false, true)))
+                .trace(new MessageTrace("t", 10))
+                .build();
+        AccountClaims read =
+                JwtDecoder.decodeAccount(JwtEncoder.encode(claims, NKeyPair.generate(KeyType.OPERATOR, random), 5));
+        assertThat(read.exports()).isEqualTo(claims.exports());
+        assertThat(read.imports()).isEqualTo(claims.imports());
+        assertThat(read.trace()).isEqualTo(claims.trace());
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SubjectMappingsTest {
@@ -88,5 +89,23 @@ class SubjectMappingsTest {
 
         assertThat(perPartition).containsOnlyKeys("m.a.b.0", "m.a.b.1", "m.a.b.2");
         assertThat(perPartition.values()).allMatch(count -> count >= 600);
+    }
+
+    @Test
+    void aWeightTakesExactlyItsShareOfTheDraws() throws Exception {
+        SubjectMappings mappings = of("foo", new Destination("bar", 40, ""), new Destination("foo", 59, ""));
+        assertThat(IntStream.of(0, 39, 40, 98, 99).mapToObj(draw -> mappings.map("foo", _ -> draw)))
+                .containsExactly("bar", "bar", "foo", "foo", null);
+        assertThat(of("foo", new Destination("foo", 1, "")).map("foo", bound -> bound - 99))
+                .isNull();
+        assertThatThrownBy(() -> of("foo", new Destination("a", -1, ""))).hasMessageContaining("individual weights");
+        assertThatThrownBy(() -> of("foo", new Destination("a", 101, ""))).hasMessageContaining("individual weights");
+    }
+
+    @Test
+    void laterMappingsTakeWhatTheEarlierOnesLeave() throws Exception {
+        SubjectMappings both = of("a", Destination.all("first")).then(of("*", Destination.all("second")));
+        assertThat(both.map("a", _ -> 0)).isEqualTo("first");
+        assertThat(both.map("b", _ -> 0)).isEqualTo("second");
     }
 }

@@ -81,4 +81,32 @@ class SubjectTransformTest {
         assertThatThrownBy(() -> SubjectTransform.reversible("a.*", "b.{{partition(3,1)}}"))
                 .hasMessageContaining("the only mapping function allowed for import transforms");
     }
+
+    /** The 32-bit FNV-1a hash of "foobar" is 0xbf9cf968, or 3214735720. */
+    @ParameterizedTest
+    @CsvSource({"foobar, '{{partition(1000)}}', foobar", "x.*.*, '{{partition(1000,2,1)}}', x.bar.foo"})
+    void aPartitionIsTheUnsignedRemainderOfTheFnvHash(String source, String destination, String subject)
+            throws Exception {
+        assertThat(SubjectTransform.of(source, destination).apply(subject, null))
+                .isEqualTo("720");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a..b, x, invalid mapping source",
+        "*, $0, wildcard index out of range",
+        "*, '{{partition(3,2)}}', wildcard index out of range",
+        "*, '{{left(2,1)}}', wildcard index out of range",
+        "*, '{{split(2,-)}}', wildcard index out of range",
+        "*, '{{partition()}}', not enough arguments",
+        "*, '{{wildcard}}', unknown function",
+        "*, '{{left(1,x)}}', function argument is invalid",
+        "*, '{{random(9999999999)}}', function argument is invalid",
+        "*, '{{split(1,)}}', function argument is invalid"
+    })
+    void refusesASourceOrArgumentsThatCannotWork(String source, String destination, String rule) {
+        assertThatThrownBy(() -> SubjectTransform.of(source, destination))
+                .isInstanceOf(InvalidTransformException.class)
+                .hasMessageContaining(rule);
+    }
 }
