@@ -4,12 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.resolver.ResolverConfig;
+import io.penstock.broker.sharing.ExportConfig;
+import io.penstock.broker.sharing.ImportConfig;
+import io.penstock.broker.sharing.MappingConfig;
+import io.penstock.broker.sharing.ShareKind;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
+import io.penstock.claims.RateLimits;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ConfigAccessTest {
@@ -223,5 +232,84 @@ class ConfigAccessTest {
         assertThatThrownBy(() -> TestingBroker.start(single("u", "p", "t")))
                 .isInstanceOf(AuthConfigException.class)
                 .hasMessageContaining("token");
+    }
+
+    private static AccountConfig limited(String name, AccountConfig.Limits limits, JetStreamLimits jetStream) {
+        return new AccountConfig(name, null, List.of(), List.of(), List.of(), List.of(), limits, jetStream, null);
+    }
+
+    private static AuthConfig importing(String from, String subject, String to, String prefix) {
+        ImportConfig one = new ImportConfig(ShareKind.STREAM, from, subject, to, prefix, false, false);
+        return accounts(null, TestingBroker.account("A", List.of(), List.of(one)), account("B"));
+    }
+
+    private static AuthConfig permitting(String publish, String subscribe) {
+        PermissionsConfig lists =
+                new PermissionsConfig(List.of(publish), List.of(), List.of(), List.of(subscribe), null);
+        return accounts(null, account("A", new UserConfig("a", "1", null, lists, List.of(), false)));
+    }
+
+    @Test
+    void aReloadThatCannotBeMeantChangesNothing() throws Exception {
+        AccountConfig.Limits none = AccountConfig.Limits.UNLIMITED;
+        ExportConfig broken = new ExportConfig(ShareKind.STREAM, "a..b", List.of(), null, null, null, 0, false);
+        MappingConfig heavy = new MappingConfig("m", List.of(new MappingConfig.Destination("n", 101, null)));
+        JetStreamLimits storage = new JetStreamLimits(-1, -1, -1, -1, -1, -1, -1, false, Map.of());
+        List<Map.Entry<String, AuthConfig>> refused = List.of(
+                Map.entry("duplicate account", accounts(null, account("A"), account("A"))),
+                Map.entry("cannot have JetStream", accounts(null, limited("$SYS", none, storage))),
+                Map.entry(
+                        "cannot have rate limits",
+                        accounts(null, limited("$SYS", none.withRates(new RateLimits(1, 1, 1, 1)), null))),
+                Map.entry("neither a name nor an nkey", accounts(null, account("A", user("", "1")))),
+                Map.entry(
+                        "not a valid public user nkey",
+                        accounts(null, account("A", new UserConfig(null, null, "U", null, List.of(), false)))),
+                Map.entry("\"a q\" is not a valid subject", permitting("a q", "b")),
+                Map.entry("\"b q r\" is not a valid subject", permitting("a", "b q r")),
+                Map.entry("exports \"a..b\"", accounts(null, TestingBroker.account("A", List.of(broken), List.of()))),
+                Map.entry("which is not in accounts", importing("C", "a", null, null)),
+                Map.entry("both to and prefix", importing("B", "a", "t", "p")),
+                Map.entry("imports \"a.*\": ", importing("B", "a.*", "t", null)),
+                Map.entry(
+                        "mappings of the top level",
+                        new AuthConfig(AuthorizationConfig.NONE, List.of(), List.of(heavy), null, null, false, null)),
+                Map.entry(
+                        "SystemAccount",
+                        new AuthConfig(
+                                AuthorizationConfig.NONE, List.of(account("A")), List.of(), null, "A", false, null)),
+                Map.entry("TrustedOperators", new TestingOperator().config(ResolverConfig.memory())));
+        try (TestingBroker broker = TestingBroker.start(accounts(null, account("A", user("a", "1"))));
+                TestingWire wire = TestingWire.admitted(broker.port(), "\"user\":\"a\",\"pass\":\"1\"")) {
+            for (Map.Entry<String, AuthConfig> one : refused) {
+                assertThatThrownBy(() -> broker.access().reload(one.getValue()), "%s", one.getKey())
+                        .isInstanceOf(AuthConfigException.class)
+                        .hasMessageContaining(one.getKey());
+            }
+            assertThat(wire.isQuiet()).isTrue();
+            assertAdmitted(broker, "\"user\":\"a\",\"pass\":\"1\"");
+        }
+    }
+
+    @Test
+    void aReloadGivesLiveUsersTheirPermissionsAndRatesAndClosesOneThatMoved() throws Exception {
+        PermissionsConfig lists = new PermissionsConfig(List.of(), List.of("secret"), List.of(), List.of(), null);
+        RateLimits rates = new RateLimits(1000, -1, -1, -1);
+        UserConfig changed = new UserConfig("a", null, null, lists, List.of(), false, rates);
+        try (TestingBroker broker =
+                        TestingBroker.start(accounts(null, account("A", user("a", null), user("m", null))));
+                TestingWire stays = TestingWire.admitted(broker.port(), "\"user\":\"a\"");
+                TestingWire moved = TestingWire.admitted(broker.port(), "\"user\":\"m\"")) {
+            AccountConfig bounded = limited("C", new AccountConfig.Limits(1, 2, 3, 4), null);
+            broker.access().reload(accounts(null, account("A", changed), account("B", user("m", null)), bounded));
+            assertThat(moved.next()).isEqualTo(VIOLATION);
+            TestingSide.await(() -> broker.broker().connections().stream()
+                    .anyMatch(one -> one.limits().rates().equals(rates)));
+            stays.publish("secret", "", "");
+            assertThat(stays.next()).isEqualTo("-ERR 'Permissions Violation for Publish to \"secret\"'");
+            assertThat(broker.broker().accounts().find("C").limits())
+                    .extracting("maxConnections", "maxSubscriptions", "maxPayload", "maxLeafNodes")
+                    .containsExactly(1L, 2L, 3L, 4L);
+        }
     }
 }

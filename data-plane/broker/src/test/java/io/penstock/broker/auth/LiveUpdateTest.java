@@ -7,25 +7,34 @@ import static io.penstock.broker.testing.TestingOperator.now;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.Connection;
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountClaimsBuilder;
 import io.penstock.claims.AccountLimits;
+import io.penstock.claims.Claims;
+import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.GenericClaims;
+import io.penstock.claims.IssuedPassword;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.Permissions;
+import io.penstock.claims.Registered;
 import io.penstock.claims.SigningKey;
+import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -332,6 +341,118 @@ class LiveUpdateTest {
                     encode(claims(fresh.systemUser, fresh.system, UserLimits.UNLIMITED), systemKey),
                     fresh.systemUser)) {
                 again.flush();
+            }
+        }
+    }
+
+    private Connection connection() {
+        return broker.broker()
+                .accounts()
+                .find(account.publicKey())
+                .connections()
+                .iterator()
+                .next();
+    }
+
+    private AccountClaimsBuilder scoped(String role, UserLimits template) {
+        return account()
+                .signingKeys(List.of(new SigningKey(key.publicKey(), new SigningKey.Scope(role, template, ""))));
+    }
+
+    @Test
+    void newLimitsAndANewEndReachALiveConnectionAndANewRoleClosesIt() throws Exception {
+        push(scoped("worker", UserLimits.UNLIMITED).build());
+        long end = now() + 3600;
+        UserClaims later = claims(user, account, UserLimits.SCOPED);
+        try (TestingWire wire = dial(broker.port(), encode(JwtCases.expiring(later, end + 1), key), user)) {
+            wire.flush();
+            assertThat(connection().identity().expiryError()).isEqualTo("User Authentication Expired");
+            UserLimits small =
+                    new UserLimits(Permissions.NONE, List.of(), List.of(), "", 3, -1, 500, false, false, List.of());
+            AccountClaims ending = scoped("worker", small).build();
+            push(ending.withRegistered(ending.registered().expiringAt(end)));
+            TestingSide.await(() -> connection().identity().expires().getEpochSecond() == end);
+            TestingSide.await(() -> connection().limits().maxSubscriptions() == 3);
+            assertThat(connection().limits().maxPayload()).isEqualTo(500);
+            assertThat(connection().identity().expiryError()).isEqualTo("Account Authentication Expired");
+
+            push(scoped(Management.ROLE, small).build());
+            assertThat(wire.next()).isEqualTo("-ERR 'Authorization Violation'");
+        }
+    }
+
+    @Test
+    void anAccountThatHasExpiredLosesItsConnections() throws Exception {
+        AccountClaims claims = account().build();
+        push(claims);
+        try (TestingWire wire = admitted(key)) {
+            push(claims.withRegistered(claims.registered().expiringAt(now() - 5)));
+            assertThat(wire.next()).isEqualTo("-ERR 'Account Authentication Expired'");
+        }
+    }
+
+    @Test
+    void anIssuedPasswordLogsInFollowsItsRecordAndEndsWithARevocation() throws Exception {
+        Permissions.Rules topics = new Permissions.Rules(List.of("{{tag(penstock-mqtt-pub)}}"), List.of());
+        AccountClaimsBuilder claims = scoped(
+                "device", UserLimits.UNLIMITED.withPermissions(new Permissions(topics, Permissions.Rules.NONE, null)));
+        push(claims.build());
+        String password = IssuedPassword.generate(new SecureRandom());
+        long issued = now() - 10;
+        push(operator.sign(record(password, issued, "old"), issued));
+        try (TestingWire wire = TestingWire.admitted(broker.port(), "\"pass\":\"" + password + "\"")) {
+            assertThat(connection().permissions().publish().allow()).containsExactly("old");
+            assertThat(connection().permissions().isDevice()).isTrue();
+            push(record(password, issued, "new"));
+            TestingSide.await(() -> connection().permissions().canPublish("new"));
+
+            push(claims.revocations(Map.of(user.publicKey(), issued - 1)).build());
+            assertThat(wire.isQuiet()).isTrue();
+            for (String field : List.of("auth_token", "user")) {
+                try (TestingWire other =
+                        TestingWire.connect(broker.port(), "\"%s\":\"%s\"".formatted(field, password))) {
+                    assertThat(other.isQuiet()).isTrue();
+                }
+            }
+            push(claims.revocations(Map.of(user.publicKey(), issued)).build());
+            assertThat(wire.next()).isEqualTo("-ERR 'User Authentication Revoked'");
+        }
+    }
+
+    private AccountClaims record(String password, long issued, String topic) {
+        Registered registered =
+                new Registered("", issued + 3600, "", issued, key.publicKey(), "press", 0, user.publicKey());
+        UserClaims device = new UserClaims(
+                registered, 2, List.of("penstock-mqtt-pub:" + topic), UserLimits.SCOPED, account.publicKey(), Map.of());
+        return new DeviceRecord(device, DeviceRecord.hash(password)).toClaims();
+    }
+
+    @Test
+    void aDeletionMustBeSelfSignedAndNameKnownAccountsOtherThanTheSystems(@TempDir Path own) throws Exception {
+        ResolverConfig deleting = new ResolverConfig(
+                ResolverConfig.Kind.FULL,
+                own,
+                null,
+                true,
+                false,
+                ResolverConfig.DEFAULT_INTERVAL,
+                Duration.ZERO,
+                0,
+                ResolverConfig.DEFAULT_TIMEOUT);
+        String signer = operator.signing.publicKey();
+        Map<String, Claims> refused = Map.of(
+                "not self signed",
+                        GenericClaims.deleteAccounts(operator.identity.publicKey(), List.of(account.publicKey())),
+                "not allowed to delete system account",
+                        GenericClaims.deleteAccounts(signer, List.of(operator.system.publicKey())),
+                "malformed request", GenericClaims.deleteAccounts(signer, List.of(user.publicKey())),
+                "deleted 0 accounts, failed for 1", GenericClaims.deleteAccounts(signer, List.of(account.publicKey())));
+        try (TestingBroker other = TestingBroker.start(operator.config(deleting));
+                TestingWire asker = operator.dialSystem(other.port())) {
+            for (Map.Entry<String, Claims> one : refused.entrySet()) {
+                assertThat(asker.request("$SYS.REQ.CLAIMS.DELETE", operator.sign(one.getValue()))
+                                .payload())
+                        .contains("\"code\":500", one.getKey());
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.penstock.broker.callout.CalloutConfig;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
@@ -11,6 +12,8 @@ import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
+import io.penstock.claims.OperatorClaims;
+import io.penstock.claims.Registered;
 import io.penstock.claims.UserLimits;
 import io.penstock.claims.WeightedMapping;
 import java.net.InetAddress;
@@ -169,6 +172,133 @@ class OperatorReloadTest {
                     .isEqualTo("edited");
             assertThatThrownBy(() -> broker.access().reload(config(ResolverConfig.memory(), system)))
                     .hasMessageContaining("AccountResolver");
+        }
+    }
+
+    private AuthConfig beside(
+            AuthorizationConfig block, List<AccountConfig> accounts, String noAuthUser, String systemAccount) {
+        return new AuthConfig(
+                block,
+                accounts,
+                List.of(),
+                noAuthUser,
+                systemAccount,
+                false,
+                config(ResolverConfig.memory(), both).operator());
+    }
+
+    private AuthConfig beside(String name, String token, List<UserConfig> users, CalloutConfig callout) {
+        return beside(
+                new AuthorizationConfig(
+                        name,
+                        null,
+                        token,
+                        users,
+                        null,
+                        null,
+                        null,
+                        false,
+                        false,
+                        callout,
+                        AuthorizationConfig.Mqtt.NONE),
+                List.of(),
+                null,
+                null);
+    }
+
+    @Test
+    void whatCannotBeMeantIsRefusedAtTheStartAndOnReload() throws Exception {
+        AuthorizationConfig none = AuthorizationConfig.NONE;
+        String key = account.publicKey();
+        String foreign =
+                new TestingOperator().sign(AccountClaims.builder(key, "A").build());
+        List<Map.Entry<String, AuthConfig>> refused = List.of(
+                Map.entry(
+                        "remove accounts",
+                        beside(none, List.of(TestingBroker.account("A", List.of(), List.of())), null, null)),
+                Map.entry("remove accounts", beside("u", null, List.of(), null)),
+                Map.entry("remove accounts", beside(null, "t", List.of(), null)),
+                Map.entry(
+                        "remove accounts",
+                        beside(null, null, List.of(new UserConfig("u", "p", null, null, List.of(), false)), null)),
+                Map.entry(
+                        "callouts",
+                        beside(null, null, List.of(), new CalloutConfig(key, "A", List.of(), "", List.of()))),
+                Map.entry("no_auth_user", beside(none, List.of(), "u", null)),
+                Map.entry("must be identical", beside(none, List.of(), null, key)),
+                Map.entry("resolver_pinned_accounts", config(ResolverConfig.memory(), both, user.publicKey())),
+                Map.entry(
+                        "is that of",
+                        config(ResolverConfig.memory(), Map.of(operator.system.publicKey(), both.get(key)))),
+                Map.entry("resolver_preload: JWT of", config(ResolverConfig.memory(), Map.of(key, foreign))));
+        try (TestingBroker broker = TestingBroker.start(config(ResolverConfig.memory(), both));
+                TestingWire wire = dial(broker)) {
+            for (Map.Entry<String, AuthConfig> one : refused) {
+                assertThatThrownBy(() -> broker.access().reload(one.getValue()), "%s", one.getKey())
+                        .hasMessageContaining(one.getKey());
+            }
+            for (AuthConfig other : List.of(AuthConfig.OPEN, new TestingOperator().config(ResolverConfig.memory()))) {
+                assertThatThrownBy(() -> broker.access().reload(other)).hasMessageContaining("restart the server");
+            }
+            assertThat(wire.isQuiet()).isTrue();
+        }
+        assertThatThrownBy(() -> TestingBroker.start(refused.getFirst().getValue()))
+                .hasMessageContaining("remove accounts");
+        assertThatThrownBy(() -> TestingBroker.start(config(null, both)))
+                .hasMessageContaining("require an account resolver");
+        assertThatThrownBy(() -> TestingBroker.start(config(ResolverConfig.memory(), Map.of())))
+                .hasMessageContaining("put its JWT into resolver_preload");
+    }
+
+    @Test
+    void droppingASigningKeyLocksOutTheAccountsThatItSigned(@TempDir Path directory) throws Exception {
+        String systemKey = operator.system.publicKey();
+        OperatorClaims keyless = new OperatorClaims(
+                Registered.about(operator.identity.publicKey(), "testing"),
+                2,
+                List.of(),
+                List.of(),
+                "",
+                List.of(),
+                systemKey,
+                "",
+                false,
+                Map.of());
+        AuthConfig before = config(folder(directory), both);
+        AuthConfig after = before.withOperator(
+                before.operator().withJwts(List.of(TestingOperator.encode(keyless, operator.identity)), Map.of()));
+        try (TestingBroker broker = TestingBroker.start(before);
+                TestingWire live = dial(broker)) {
+            live.flush();
+            broker.access().reload(after);
+            assertThat(live.next()).isEqualTo(REFUSED);
+            try (TestingWire late = dial(broker)) {
+                assertThat(late.next()).isEqualTo(REFUSED);
+            }
+        }
+    }
+
+    @Test
+    void removingTheSentinelClosesOnlyThoseThatItLetIn() throws Exception {
+        String bearer =
+                TestingOperator.user(user, account, null, JwtCases.limits(List.of(), List.of(), true, List.of()));
+        AuthConfig without = config(ResolverConfig.memory(), both);
+        AuthConfig with = without.withOperator(
+                new OperatorConfig(List.of(operatorJwt), List.of(), ResolverConfig.memory(), both, List.of(), bearer));
+        try (TestingBroker broker = TestingBroker.start(with);
+                TestingWire anonymous = TestingWire.admitted(broker.port(), "");
+                TestingWire holder = TestingWire.admitted(broker.port(), "\"jwt\":\"" + bearer + "\"");
+                TestingWire signed = dial(broker)) {
+            broker.access().reload(with);
+            assertThat(anonymous.isQuiet()).isTrue();
+            signed.flush();
+            broker.access().reload(without);
+            assertThat(anonymous.next()).isEqualTo(REFUSED);
+            assertThat(holder.isQuiet()).isTrue();
+            assertThat(signed.isQuiet()).isTrue();
+            try (TestingWire late = TestingWire.connect(broker.port(), "")) {
+                assertThat(late.next()).isEqualTo(REFUSED);
+            }
         }
     }
 }
