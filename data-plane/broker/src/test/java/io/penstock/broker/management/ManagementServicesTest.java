@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -341,5 +342,59 @@ class ManagementServicesTest {
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(60));
             LockSupport.parkNanos(1_000_000);
         }
+    }
+
+    /** A client that subscribes to its own name and publishes there. */
+    private void named(String name, String language, int subscriptions, int messages, String payload) throws Exception {
+        NKeyPair user = pair(KeyType.USER);
+        TestingWire wire = kept(TestingWire.open(one.port()));
+        String login = TestingOperator.login(
+                user(user, account, groups.get(Permissions.NONE), UserLimits.SCOPED), user, wire.nonce());
+        wire.send("CONNECT {\"verbose\":false,\"name\":\"%s\",\"lang\":\"%s\",\"version\":\"v.%s\",%s}"
+                .formatted(name, language, language.length(), login));
+        for (int i = 0; i < subscriptions; i++) {
+            wire.send("SUB " + name + " " + i);
+        }
+        for (int i = 0; i < messages; i++) {
+            wire.publish(name, "", payload);
+        }
+        for (int i = 0; i < subscriptions * messages; i++) {
+            wire.message();
+        }
+        wire.flush();
+    }
+
+    private String names(String fields) throws IOException {
+        return rows(control, "LIST", "{\"limit\":9," + fields.replace('\'', '"') + "}").stream()
+                .map(row -> row.path("name").asText())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void sortsByEachCounterAndSearchesInAnyCase() throws Exception {
+        named("Yak", "Rust", 2, 2, "xxx");
+        named("ox", "Elixir", 1, 3, "x");
+        named("ram", "Ruby", 9, 1, "x");
+
+        assertThat(names("'sort':'name'")).isEqualTo("ox ram Yak");
+        assertThat(names("'sort':'in_messages'")).isEqualTo("ram Yak ox");
+        assertThat(names("'sort':'in_bytes'")).isEqualTo("ram ox Yak");
+        assertThat(names("'sort':'out_messages'")).isEqualTo("ox Yak ram");
+        assertThat(names("'sort':'out_bytes'")).isEqualTo("ox ram Yak");
+        assertThat(names("'text':'RUST'")).isEqualTo("Yak");
+        assertThat(names("'text':'V.6','kind':'client'")).isEqualTo("ox");
+        assertThat(names("'kind':'mqtt'")).isEmpty();
+        JsonNode row =
+                rows(control, "LIST", "{\"limit\":9,\"text\":\"Elixir\"}").getFirst();
+        assertThat(row.toString())
+                .contains(
+                        "\"language\":\"Elixir\"",
+                        "\"version\":\"v.6\"",
+                        "\"ip\":\"127.0.0.1\"",
+                        "\"user_name\":\"w1\"");
+        assertThat(rows(control, "LIST", "{\"limit\":9,\"text\":\"rust\"}")
+                        .getFirst()
+                        .toString())
+                .contains("\"in_messages\":2,", "\"in_bytes\":6,", "\"out_messages\":4,", "\"out_bytes\":12,");
     }
 }

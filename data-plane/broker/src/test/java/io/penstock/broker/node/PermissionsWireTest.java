@@ -6,6 +6,9 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Identity;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.internal.AccountListener;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.broker.permission.SubjectPermission;
@@ -13,6 +16,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PermissionsWireTest {
     private static Permissions of(SubjectPermission publish, SubjectPermission subscribe) {
@@ -129,6 +134,64 @@ class PermissionsWireTest {
                     "u", null, null, null, null, List.of(), Instant.now().plusMillis(50), Identity.USER_EXPIRED);
             server.broker.connections().getFirst().updateIdentity(soon);
             assertThat(client.untilClosed()).isEqualTo("-ERR 'User Authentication Expired'\r\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, -1, 0", "0, -1, 3", "3, 1, 3"})
+    void aResponsePermissionMayBeEndlessOrRunOut(int max, long ttlNanos, int refused) throws Exception {
+        ResponsePermission responses = new ResponsePermission(max, Duration.ofNanos(ttlNanos));
+        try (TestingServer server = start(new Permissions(SubjectPermission.ALL, SubjectPermission.ALL, responses));
+                RawClient responder = server.connect("\"user\":\"u\"");
+                RawClient requester = server.connect("\"user\":\"all\"")) {
+            responder.exchange("SUB svc 1\r\n");
+            requester.exchange("PUB svc in.1 1\r\n?\r\n");
+            responder.until("?\r\n");
+            assertThat(responder.exchange("PUB in.1 0\r\n\r\n".repeat(3)))
+                    .isEqualTo("-ERR 'Permissions Violation for Publish to \"in.1\"'\r\n".repeat(refused));
+        }
+    }
+
+    @Test
+    void aDeviceNamesOnlyReplySubjectsOfItsOwn() throws Exception {
+        Permissions device = of(
+                        new SubjectPermission(List.of("up"), List.of()),
+                        new SubjectPermission(List.of("down"), List.of()))
+                .forDevice();
+        try (TestingServer server = start(device);
+                RawClient client = server.connect("\"user\":\"u\"")) {
+            assertThat(client.exchange("PUB up down 0\r\n\r\nPUB up _INBOX.x 0\r\n\r\n"))
+                    .isEqualTo("-ERR 'Permissions Violation for Publish with Reply of \"_INBOX.x\"'\r\n");
+        }
+    }
+
+    @Test
+    void aDenialHoldsForEveryNameOfAPromotedStream() throws Exception {
+        String purge = "$JS.API.STREAM.PURGE.";
+        try (TestingServer server =
+                        start(of(new SubjectPermission(List.of(), List.of(purge + "OLD")), SubjectPermission.ALL));
+                RawClient client = server.connect("\"user\":\"u\"")) {
+            String both = "PUB " + purge + "NEW 0\r\n\r\nPUB " + purge + "OTHER 0\r\n\r\n";
+            assertThat(client.exchange(both)).isEmpty();
+            server.broker.accounts().addListener(new AccountListener() {
+                @Override
+                public void accountEnabled(String account, InternalClient inside, JetStreamLimits limits) {}
+
+                @Override
+                public void accountDisabled(String account) {}
+
+                @Override
+                public boolean hasPromotedStream(String account) {
+                    return account.equals("A");
+                }
+
+                @Override
+                public List<String> equivalentSubjects(String account, String subject) {
+                    return subject.endsWith("NEW") ? List.of(subject, purge + "OLD") : List.of();
+                }
+            });
+            assertThat(client.exchange(both))
+                    .isEqualTo("-ERR 'Permissions Violation for Publish to \"" + purge + "NEW\"'\r\n");
         }
     }
 }

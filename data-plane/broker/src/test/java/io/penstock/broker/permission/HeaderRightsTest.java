@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.StreamSubjects;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,5 +27,33 @@ class HeaderRightsTest {
         StreamSubjects stream = new StreamSubjects("A", List.of("a.*"));
         assertThat(HeaderRights.denied("NATS/1.0\r\n" + line + "\r\n\r\n", stream, rights, PublishRights.NONE))
                 .isEqualTo(denied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Nats-Schedule-Target: pub,",
+        "Nats-Schedule-Target: sub, Nats-Schedule-Target",
+        "Nats-Schedule-Source: sub,",
+        "Nats-Schedule-Source: pub, Nats-Schedule-Source",
+        "Nats-Schedule-Source:,"
+    })
+    void aTargetIsPublishedToAndASourceIsRead(String line, String denied) {
+        PublishRights publish = new PublishRights(true, List.of("pub"), List.of());
+        PublishRights subscribe = new PublishRights(true, List.of("sub"), List.of());
+        assertThat(HeaderRights.denied("NATS/1.0\r\n" + line + "\r\n\r\n", StreamSubjects.UNKNOWN, publish, subscribe))
+                .isEqualTo(denied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', NATS/1.0|Nats-Expected-Stream: *||",
+        "NATS/1.0|Nats-Expected-Stream: S||, NATS/1.0|Nats-Expected-Stream: *|Nats-Expected-Stream: S||",
+        "NATS/1.0 Nats-Expected-Stream: S||, NATS/1.0|Nats-Expected-Stream: *||",
+        "x|A: b||, NATS/1.0|Nats-Expected-Stream: *||"
+    })
+    void theHeaderThatStreamsRefuseComesFirst(String before, String after) {
+        byte[] marked =
+                HeaderRights.refusedByStreams(before.replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII));
+        assertThat(new String(marked, StandardCharsets.US_ASCII)).isEqualTo(after.replace("|", "\r\n"));
     }
 }

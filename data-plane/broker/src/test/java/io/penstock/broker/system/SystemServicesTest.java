@@ -8,18 +8,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.Export;
+import io.penstock.claims.Import;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.RateLimits;
+import io.penstock.claims.ShareKind;
 import io.penstock.claims.UserLimits;
+import io.penstock.claims.WeightedMapping;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemServicesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -216,5 +233,160 @@ class SystemServicesTest {
         TestingWire.Message message = system.message();
         assertThat(message.headers()).contains("Content-Encoding: gzip");
         assertThat(message.payload()).startsWith("\u001f\u008b");
+    }
+
+    private static JsonNode json(String text) throws Exception {
+        return JSON.readTree(text.replace('\'', '"'));
+    }
+
+    @Test
+    void accountInfoShowsMappingsExportsRevocationsAndRates() throws Exception {
+        NKeyPair shown = pair(KeyType.ACCOUNT);
+        String acme = ACME.publicKey();
+        List<String> tags = new RateLimits(70, -1, -1, -1).toTags();
+        AccountClaims claims = AccountClaims.builder(shown.publicKey(), "shown")
+                .tags(tags)
+                .revocations(Map.of("*", 60L))
+                .mappings(Map.of("m", List.of(new WeightedMapping("n", 40, "east"))))
+                .exports(List.of(
+                        new Export(
+                                "e",
+                                "e.*",
+                                ShareKind.STREAM,
+                                true,
+                                Map.of(acme, 120L),
+                                "",
+                                0,
+                                null,
+                                2,
+                                false,
+                                false,
+                                "",
+                                ""),
+                        Export.of("s", "s", ShareKind.SERVICE)))
+                .imports(List.of(Import.of("i", "closed", acme, ShareKind.STREAM)))
+                .build();
+        admitted().close();
+        ask("$SYS.REQ.CLAIMS.UPDATE", OPERATOR.sign(claims));
+        admitted(shown).close();
+
+        JsonNode data = ask("$SYS.REQ.SERVER.PING.ACCOUNTZ", "{\"account\":\"" + shown.publicKey() + "\"}")
+                .at("/data/account_detail");
+
+        assertThat(data.path("mappings")).isEqualTo(json("{'m':[{'subject':'n','weight':40,'cluster':'east'}]}"));
+        assertThat(data.path("exports"))
+                .containsExactlyInAnyOrder(
+                        json("{'subject':'s','type':'service'}"),
+                        json(
+                                "{'subject':'e.*','type':'stream','token_req':true,'account_token_position':2,'revoked_activations':{'"
+                                        + acme + "':'1970-01-01T00:02:00Z'}}"));
+        assertThat(data.at("/imports/0/invalid").asBoolean()).isTrue();
+        assertThat(data.at("/imports/0/invalid_reason").asText()).isNotEmpty();
+        assertThat(data.path("revoked_user")).isEqualTo(json("{'*':'1970-01-01T00:01:00Z'}"));
+        assertThat(data.path("tags")).extracting(JsonNode::asText).isEqualTo(tags);
+        assertThat(data.at("/rate_limits/messages")).isEqualTo(json("{'limit':70,'delays':0,'wait_ns':0,'refused':0}"));
+        assertThat(data.path("rate_limits").has("bytes")).isFalse();
+        assertThat(data.has("is_system")).isFalse();
+        assertThat(data.path("expired")).isEqualTo(json("false"));
+        assertThat(data.path("jetstream_enabled")).isEqualTo(json("false"));
+    }
+
+    @Test
+    void listsAccountsAndDescribesTheSystemAccountsServices() throws Exception {
+        String name = OPERATOR.system.publicKey();
+        JsonNode list = ask("$SYS.REQ.SERVER.PING.ACCOUNTZ", "").path("data");
+        assertThat(list.path("system_account").asText()).isEqualTo(name);
+        assertThat(list.path("accounts"))
+                .extracting(JsonNode::asText)
+                .contains(name)
+                .isSorted();
+        JsonNode own = ask("$SYS.REQ.ACCOUNT." + name + ".INFO", "").path("data");
+        assertThat(own.path("is_system").asBoolean()).isTrue();
+        assertThat(own.path("exports"))
+                .extracting(one -> one.path("subject").asText() + " "
+                        + one.path("response_type").asText())
+                .containsExactlyInAnyOrder(
+                        "$SYS.REQ.ACCOUNT.*.CONNZ Streamed",
+                        "$SYS.REQ.ACCOUNT.*.STATZ Streamed",
+                        "$SYS.REQ.USER.*.INFO Singleton",
+                        "$SYS.DEBUG.SUBSCRIBERS Singleton");
+        assertThat(ask("$SYS.REQ.ACCOUNT.NONE.INFO", "")
+                        .at("/error/description")
+                        .asText())
+                .isEqualTo("Account NONE does not exist");
+    }
+
+    @Test
+    void figuresAreOfTheNamedAccountsAndOfUnusedOnesOnlyOnRequest() throws Exception {
+        broker.broker().accounts().getOrCreate("IDLE");
+        String name = OPERATOR.system.publicKey();
+        String both = "{\"accounts\":[\"IDLE\",\"" + name + "\"],\"include_unused\":";
+        assertThat(ask("$SYS.REQ.ACCOUNT.PING.STATZ", both + "false}").findValuesAsText("acc"))
+                .containsExactly(name);
+        assertThat(ask("$SYS.REQ.ACCOUNT.PING.STATZ", both + "true}").findValuesAsText("acc"))
+                .containsExactlyInAnyOrder(name, "IDLE");
+        assertThat(ask("$SYS.REQ.ACCOUNT.IDLE.STATZ", both + "false}").findValuesAsText("acc"))
+                .containsExactly("IDLE");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"server_name":"testing","exact_match":true} | true
+            {"server_name":"test","exact_match":true}    | false
+            {"server_name":"other"}                      | false
+            {"host":"127.0"}                             | true
+            {"host":"192.0"}                             | false
+            {"cluster":"TEST"}                           | false
+            {"domain":"hub"}                             | false
+            {"tags":["east"]}                            | false
+            """)
+    void everyPartOfAFilterMustFit(String filter, boolean meant) throws Exception {
+        assertThat(ServerFilter.accepts((ObjectNode) JSON.readTree(filter), broker.broker()))
+                .isEqualTo(meant);
+    }
+
+    @Test
+    void aReloadIsAskedOfOneServer() throws Exception {
+        String subject = "$SYS.REQ.SERVER." + broker.id() + ".RELOAD";
+        assertThat(ask(subject, "").at("/error/code").asInt()).isEqualTo(500);
+        AtomicInteger reloads = new AtomicInteger();
+        broker.access().services().onReload(reloads::incrementAndGet);
+        assertThat(ask("$SYS.REQ.SERVER.PING.RELOAD", "").has("error")).isTrue();
+        assertThat(ask(subject, "").has("error")).isFalse();
+        assertThat(reloads).hasValue(1);
+    }
+
+    @Test
+    void tellsOneClientToLeave() throws Exception {
+        UserLimits bearer =
+                new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
+        String login = "CONNECT {\"verbose\":false,\"protocol\":1,\"jwt\":\"" + encode(claims(USER, ACME, bearer), ACME)
+                + "\"}\r\nPING\r\n";
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port());
+                BufferedReader in =
+                        new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))) {
+            socket.setSoTimeout(60_000);
+            String body = in.readLine().replaceAll(".*\"client_id\":(\\d+).*", "{\"cid\":$1}");
+            socket.getOutputStream().write(login.getBytes(StandardCharsets.US_ASCII));
+            assertThat(in.lines().anyMatch("PONG"::equals)).isTrue();
+            assertThat(ask("$SYS.REQ.SERVER.PING.LDM", body).at("/error/code").asInt())
+                    .isEqualTo(400);
+            assertThat(ask("$SYS.REQ.SERVER." + broker.id() + ".LDM", body).has("error"))
+                    .isFalse();
+            assertThat(in.lines().anyMatch(line -> line.contains("\"ldm\":true")))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aUserLearnsItsResponsePermissionInNanoseconds() throws Exception {
+        Permissions.Rules asks = new Permissions.Rules(List.of("$SYS.REQ.USER.INFO"), List.of());
+        UserLimits limits = UserLimits.UNLIMITED.withPermissions(
+                new Permissions(asks, Permissions.Rules.NONE, new Permissions.Responses(3, 0)));
+        try (TestingWire wire = dial(broker.port(), encode(claims(USER, ACME, limits), ACME), USER)) {
+            assertThat(JSON.readTree(wire.request("$SYS.REQ.USER.INFO", "").payload())
+                            .at("/data/permissions/responses"))
+                    .isEqualTo(json("{'max':3,'ttl':120000000000}"));
+        }
     }
 }
