@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { CONNECTOR } from '../../testing/responses/connectors';
 import type { Connector } from './api';
-import { type ConnectorForm, EMPTY_CONNECTOR, formOf, toConnector, toPatch } from './connector-form';
+import { type ConnectorForm, EMPTY_CONNECTOR, formErrors, formOf, toConnector, toPatch } from './connector-form';
 
 it.each<[Partial<ConnectorForm>, object]>([
   [{}, {}],
@@ -30,4 +30,61 @@ it('reads the largest request as a size, and removes the second signing secret w
     webhook: { content_type: 'text/plain' },
     secrets: { second_signing_secret: null },
   });
+});
+
+const FILLED: ConnectorForm = {
+  ...EMPTY_CONNECTOR,
+  name: 'c',
+  stream: 'S',
+  start: 'new',
+  subject_prefix: 'p',
+  hosts: 'h',
+  username: 'u',
+  topic: 't',
+  vhost: 'v',
+  queue: 'q',
+  deduplicate: true,
+  exchange: 'e',
+  routing_key: 'r',
+  key: 'k',
+  guarantee: 'at_least_once',
+  url: 'https://example.com',
+  concurrency: '4',
+  filter_subjects: ['f'],
+};
+const RABBIT = { hosts: ['h'], username: 'u', vhost: 'v' };
+const KAFKA = { bootstrap_servers: ['h'], username: 'u', sasl_mechanism: 'PLAIN', topic: 't' };
+
+it.each<[ConnectorForm['type'], object]>([
+  ['rabbitmq_in', { start: 'all', subject_prefix: 'p', rabbitmq: { ...RABBIT, queue: 'q', deduplicate: true } }],
+  ['rabbitmq_out', { filter_subjects: ['f'], rabbitmq: { ...RABBIT, exchange: 'e', routing_key: 'r' } }],
+  ['kafka_in', { subject_prefix: 'p', kafka: KAFKA }],
+  ['kafka_out', { filter_subjects: ['f'], kafka: { ...KAFKA, key: 'k', guarantee: 'at_least_once' } }],
+  ['webhook_out', { filter_subjects: ['f'], webhook: { url: 'https://example.com', concurrency: 4 } }],
+])('sends the fields of %s', (type, fields) => {
+  const shared = {
+    name: 'c',
+    type,
+    stream: 'S',
+    start: 'new',
+    on_error: 'dead_letter',
+    dead_letter_subject: 'd',
+    tls: {},
+    secrets: {},
+  };
+  expect(toConnector({ ...FILLED, type, on_error: 'dead_letter', dead_letter_subject: 'd' })).toEqual({
+    ...shared,
+    ...fields,
+  });
+});
+
+it.each<[Partial<ConnectorForm>, boolean, string]>([
+  [{ type: 'kafka_in' }, false, 'name hosts topic subject_prefix new_stream'],
+  [{ type: 'kafka_out', max_request_bytes: 'x' }, false, 'name hosts topic max_request_bytes stream'],
+  [{ type: 'rabbitmq_in', stream: 'S' }, false, 'name hosts queue subject_prefix'],
+  [{ type: 'webhook_out', on_error: 'dead_letter' }, false, 'name url dead_letter_subject stream'],
+  [{ type: 'webhook_out', filter_subjects: ['a..b'] }, true, 'name stream filter_subjects'],
+])('names what %j lacks (editing: %s)', (typed, editing, fields) => {
+  const errors = Object.entries(formErrors({ ...EMPTY_CONNECTOR, ...typed }, editing));
+  expect(errors.flatMap(([field, reason]) => (reason ? [field] : [])).join(' ')).toBe(fields);
 });

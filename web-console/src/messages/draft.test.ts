@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { problemOf, valueOf } from '../lib/typed/reading';
-import { type Draft, draftOf, emptyDraft, inNotation, readDraft } from './draft';
+import { type Draft, draftCommand, draftOf, emptyDraft, inNotation, readDraft } from './draft';
 
 const typed = (change: Partial<Draft>): Draft => ({ ...emptyDraft('a.b'), ...change });
 const sent = (change: Partial<Draft>) => valueOf(readDraft(typed(change)));
@@ -41,4 +41,22 @@ it('copies a message byte for byte, without the headers that would stop the copy
   expect(leftOut).toEqual(['Nats-Msg-Id', 'Nats-Rollup']);
   expect(sent(draft)).toMatchObject({ payload: btoa('a\r\nb'), headers: { 'Nats-TTL': ['1m'], Channel: ['web'] } });
   expect(draft.notation).toBe('Base64');
+});
+
+it('takes a payload of 750,000 bytes and no more', () => {
+  expect(sent({ payload: 'x'.repeat(750_000) })?.payload).toHaveLength(1_000_000);
+  expect(sent({ payload: 'x'.repeat(750_001) })).toBeNull();
+});
+
+it('offers a command only where the CLI would send the same bytes', () => {
+  expect(draftCommand(typed({ payload: 'x y', headers: 'A: 1\nA: 2' }), 'request')).toBe(
+    "nats request a.b 'x y' --header=A:1 --header=A:2",
+  );
+  const others: Partial<Draft>[] = [
+    { notation: 'Hex' },
+    { payload: '{{Count}}' },
+    { headers: 'A: {{ID}}' },
+    { payload: 'x'.repeat(2001) },
+  ];
+  for (const change of others) expect(draftCommand(typed(change), 'pub')).toBeNull();
 });
