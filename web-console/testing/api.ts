@@ -1,5 +1,5 @@
 import { type Call, found, Refusal } from './call';
-import { matchPath, successOf, violationsOf } from './contract';
+import { leastAnswerOf, matchPath, successOf, violationsOf } from './contract';
 import { accountRoutes } from './responses/account';
 import { advisorRoutes } from './responses/advisor';
 import { billingRoutes } from './responses/billing';
@@ -54,6 +54,18 @@ interface Match {
 /** A refusal that a test states. `more` holds further fields of the problem. */
 export type Fault = Match & { status: number; code: string; detail: string; more?: Record<string, unknown> };
 
+/** A call that is no GET, as it was sent. */
+export interface Write {
+  method: string;
+  /** With its query. */
+  address: string;
+  headers: Headers;
+  body: unknown;
+}
+
+/** Fields of an answer. A `Response` is sent as it is. */
+type Stated = object | ((call: Call) => object);
+
 /**
  * Example responses for tests and screenshots, each checked against openapi.json. Writes are stored as sent. Only the
  * session, the CSRF token and preconditions are enforced: a test states any other refusal or computed answer.
@@ -65,6 +77,9 @@ export class TestingApi {
   readonly calls: string[] = [];
   /** Differences from the API document. The fixtures fail a test that leaves any. */
   readonly violations = new Set<string>();
+  /** Oldest first, without dry runs. */
+  readonly writes: Write[] = [];
+  private readonly answers: (Match & { stated: Stated })[] = [];
   private readonly amendments: (Match & { fields: object })[] = [];
 
   constructor(readonly state: TestingState = emptyState()) {}
@@ -78,10 +93,19 @@ export class TestingApi {
     this.amendments.unshift({ method, path, fields, when });
   }
 
+  /**
+   * Lets matching calls succeed whatever their precondition, and stores nothing. Required fields that are not stated
+   * get the plainest value that the document allows. The latest matching answer applies.
+   */
+  answer(method: string, path: RegExp, stated: Stated = {}): void {
+    this.answers.unshift({ method, path, stated });
+  }
+
   async handle(request: Request): Promise<Response> {
     const { method } = request;
     const { pathname, search, searchParams } = new URL(request.url);
-    const body = JSON.parse((await request.text()) || '{}') as Call['body'];
+    const sent = await request.text();
+    const body = JSON.parse(sent || '{}') as Call['body'];
     this.calls.push(`${method} ${pathname}${search}`);
     if (this.slow?.test(pathname)) await new Promise(() => undefined);
     const { path, params } = matchPath(pathname);
@@ -103,14 +127,23 @@ export class TestingApi {
       return new Response(text, { status, headers: { 'content-type': type, 'x-request-id': requestId } });
     };
     try {
-      checkRequest(request, path, call);
+      const stated = this.answers.find(matches)?.stated;
+      const dry = query.dry_run === 'true';
+      checkRequest(request, path, call, Boolean(stated));
+      if (method !== 'GET' && !dry)
+        this.writes.push({
+          method,
+          address: pathname + search,
+          headers: request.headers,
+          body: sent ? body : undefined,
+        });
       const fault = this.faults.find(matches);
       if (fault) throw new Refusal(fault.status, fault.code, fault.detail, fault.more);
-      const dry = query.dry_run === 'true';
       const route = `${dry ? 'dry:' : ''}${method} ${path}`;
-      const handler = ROUTES.get(route);
+      const handler = stated ? () => statedAnswer(stated, call, method, path) : ROUTES.get(route);
       if (!handler) throw new Refusal(404, 'not_found', `testing/responses has no ${route}.`);
       const answer = handler(call);
+      if (answer instanceof Response) return answer;
       const status = dry ? 200 : found(successOf(method, path));
       if (status === 204) return new Response(null, { status });
       if (typeof answer === 'string') return new Response(answer, { status });
@@ -129,7 +162,14 @@ export class TestingApi {
   }
 }
 
-function checkRequest({ method, headers }: Request, path: string, call: Call): void {
+function statedAnswer(stated: Stated, call: Call, method: string, path: string): object {
+  const fields: object = typeof stated === 'function' ? stated(call) : stated;
+  if (fields instanceof Response || Array.isArray(fields)) return fields;
+  const least = leastAnswerOf(method, path, call.query.dry_run ? 200 : found(successOf(method, path)));
+  return Array.isArray(least) ? least : { ...(least as object), ...fields };
+}
+
+function checkRequest({ method, headers }: Request, path: string, call: Call, stated: boolean): void {
   if (PUBLIC.test(path)) return;
   if (!call.state.session) throw new Refusal(401, 'unauthenticated', 'There is no session. Sign in first.');
   if ((call.params.account ?? IDS.account) !== IDS.account) throw new Refusal(404, 'not_found', 'No such account.');
@@ -139,7 +179,7 @@ function checkRequest({ method, headers }: Request, path: string, call: Call): v
     throw new Refusal(400, 'idempotency_key_required', 'Send Idempotency-Key.');
   if (method === 'PUT' && path.endsWith('/auth-callout') && !call.state.access.callout) return;
   // A KV entry has its precondition in the body.
-  if (method === 'POST' || call.params.key) return;
+  if (method === 'POST' || call.params.key || stated) return;
   const current = ROUTES.get(`GET ${path}`)?.(call) as { etag?: string } | undefined;
   if (method === 'PUT' && call.query.dry_run && !headers.has('if-match')) return;
   if (current?.etag && current.etag !== headers.get('if-match'))

@@ -69,3 +69,50 @@ export function requestViolationsOf(method: string, path: string, type: string, 
   );
   return ajv.validate(`api#/${pointer.join('/')}`, body) ? [] : [`${method} ${path}: ${ajv.errorsText()}`];
 }
+
+interface Schema {
+  $ref?: string;
+  type?: string | string[];
+  format?: string;
+  pattern?: string;
+  minimum?: number;
+  const?: unknown;
+  enum?: unknown[];
+  examples?: unknown[];
+  required?: string[];
+  properties?: Record<string, Schema>;
+  allOf?: Schema[];
+  oneOf?: Schema[];
+  anyOf?: Schema[];
+}
+
+const TEXTS: Record<string, string> = {
+  'date-time': '2026-11-30T09:00:00Z',
+  'duration-go': '1s',
+  email: 'a@example.com',
+};
+const KEYS = ['A', 'U'].map((prefix) => prefix.padEnd(56, 'Q'));
+
+function leastOf(schema: Schema): unknown {
+  if (schema.$ref) return leastOf(DOCUMENT.components.schemas[schema.$ref.split('/').at(-1) ?? '']);
+  const choices = schema.oneOf ?? schema.anyOf;
+  if ([schema, ...(choices ?? [])].some(({ type }) => type?.includes('null'))) return null;
+  if (schema.allOf) return Object.assign({}, ...schema.allOf.map(leastOf));
+  if (choices?.[0] && !schema.type) return leastOf(choices[0]);
+  if (schema.enum || 'const' in schema) return schema.enum?.[0] ?? schema.const;
+  if (schema.type === 'array') return [];
+  if (schema.type === 'boolean') return false;
+  if (schema.type === 'integer' || schema.type === 'number') return Math.max(0, schema.minimum ?? 0);
+  if (schema.type === 'string') {
+    const fitting = ['1', ...KEYS, 'fnd_'.padEnd(28, '0')].find((text) => new RegExp(schema.pattern ?? '').test(text));
+    return TEXTS[schema.format ?? ''] ?? schema.examples?.[0] ?? fitting;
+  }
+  return Object.fromEntries((schema.required ?? []).map((name) => [name, leastOf(schema.properties?.[name] ?? {})]));
+}
+
+/** A JSON response with only the required fields, each null, empty, off or 0 where it may be. */
+export function leastAnswerOf(method: string, path: string, status: number): unknown {
+  const given = responsesOf(method, path)[status];
+  const response = given?.$ref ? DOCUMENT.components.responses[given.$ref.split('/').at(-1) ?? ''] : given;
+  return leastOf(response?.content?.['application/json']?.schema ?? {});
+}

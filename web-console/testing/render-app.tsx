@@ -4,10 +4,11 @@ import { configure, render } from '@testing-library/react';
 import { userEvent } from '@testing-library/user-event';
 import { expect, onTestFinished, vi } from 'vitest';
 import { makeQueryClient } from '../src/api/query-client';
+import type { Stream } from '../src/api/types';
 import { Appearance } from '../src/frame/Appearance';
 import { makeRouter } from '../src/router';
 import { TestingApi } from './api';
-import { emptyState, type TestingState } from './seed';
+import { emptyState, IDS, makeStream, type TestingState } from './seed';
 
 // The machine that runs the tests may be busy; a wait ends as soon as its condition holds.
 configure({ asyncUtilTimeout: 60_000 });
@@ -31,5 +32,14 @@ export function renderApp(path: string, state: TestingState = emptyState()) {
       </QueryClientProvider>
     </Appearance>,
   );
-  return { api, state, router, user: userEvent.setup({ delay: null }) };
+  return { api, state, router, client, user: userEvent.setup({ delay: null }) };
+}
+
+export const ACCOUNT_API = `/v1/accounts/${IDS.account}`;
+export const ORG_API = `/v1/orgs/${IDS.org}`;
+
+/** A page of an account whose only stream is ORDERS. */
+export function renderOrders(path: string, stream: Partial<Stream> = {}, state: TestingState = emptyState()) {
+  state.streams.set('ORDERS', makeStream('ORDERS', ['orders.>'], stream));
+  return renderApp(`/accounts/${IDS.account}${path}`, state);
 }

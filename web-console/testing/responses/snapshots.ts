@@ -3,7 +3,7 @@ import { DAY, idOf, IDS, iso } from '../ids';
 
 const AT = '2026-11-30T09:00:00Z';
 
-const SNAPSHOT = {
+export const SNAPSHOT = {
   id: idOf('snap', '1'),
   account_id: IDS.account,
   stream: 'ORDERS',
