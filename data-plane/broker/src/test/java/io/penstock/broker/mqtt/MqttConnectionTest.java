@@ -9,7 +9,6 @@ import io.netty.channel.ChannelPipeline;
 import io.penstock.broker.Broker;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
-import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.mqtt.port.Delivery;
 import io.penstock.broker.mqtt.port.Failure;
@@ -17,9 +16,6 @@ import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
-import io.penstock.broker.node.Brokers;
-import io.penstock.broker.options.BrokerOptions;
-import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.testing.TestingWire;
@@ -34,15 +30,11 @@ import io.penstock.testkit.mqtt.Publish;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -56,9 +48,10 @@ class MqttConnectionTest {
     private static final int NO_RETAINED = 0x20;
     private static final int RETAIN_AS_PUBLISHED = 0x08;
     private static final Result<Queued> QUEUED = new Result.Done<>(new Queued(false, null, false));
-    private static final BlockingQueue<TestingSession> ATTACHED = new LinkedBlockingQueue<>();
 
     @AutoClose
+    private static TestingMqttNode node;
+
     private static Broker broker;
 
     private MqttWireClient client;
@@ -67,24 +60,8 @@ class MqttConnectionTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Duration patience = Duration.ofMinutes(1);
-        MqttOptions mqtt =
-                new MqttOptions("127.0.0.1", 0, null, null, patience, 1024, patience, 0, false, false, patience);
-        broker = Brokers.create(
-                new ServerIdentity("ID", "testing", ServerIdentity.PROTOCOL_VERSION, null, null, null, "0.1.0"),
-                BrokerOptions.builder()
-                        .host("127.0.0.1")
-                        .port(0)
-                        .eventLoops(2)
-                        .mqtt(mqtt)
-                        .build());
-        broker.setMqttSessions((_, _, listener) -> {
-            TestingSession attached = new TestingSession(listener);
-            ATTACHED.add(attached);
-            listener.attached(false, 7, List.of());
-            return attached;
-        });
-        broker.start().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        node = new TestingMqttNode(TestingMqttNode.options(false));
+        broker = node.broker;
     }
 
     @AfterEach
@@ -97,7 +74,7 @@ class MqttConnectionTest {
 
     private void connect(Connect connect) {
         client = MqttWireClient.connect(broker.mqttAddress().getPort(), connect);
-        session = ATTACHED.remove();
+        session = node.attached.remove();
     }
 
     private void listen(String subject) throws IOException {

@@ -3,6 +3,7 @@ package io.penstock.broker.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.mqtt.port.Acknowledgement;
+import io.penstock.broker.mqtt.port.Attach;
 import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
@@ -23,10 +24,20 @@ import java.util.function.Consumer;
 final class TestingSession implements MqttSession {
     private record Request(String text, Consumer<?> done) {}
 
+    final Attach attach;
     final SessionListener listener;
+
+    /** The arguments of the latest request of each kind. */
+    volatile List<TopicSubscription> subscribed;
+
+    volatile MqttMessage published;
+    volatile DeadLetter kept;
+    volatile long detachedExpiry;
+
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
-    TestingSession(SessionListener listener) {
+    TestingSession(Attach attach, SessionListener listener) {
+        this.attach = attach;
         this.listener = listener;
     }
 
@@ -44,6 +55,7 @@ final class TestingSession implements MqttSession {
 
     @Override
     public void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Long>> done) {
+        subscribed = subscriptions;
         String filter = subscriptions.getFirst().filter();
         if (filter.startsWith("slow")) {
             note("subscribe " + filter, done);
@@ -70,11 +82,13 @@ final class TestingSession implements MqttSession {
 
     @Override
     public void keep(DeadLetter letter, Consumer<Result<Void>> done) {
+        kept = letter;
         note("keep " + letter.message().subject(), done);
     }
 
     @Override
     public void publish(MqttMessage message, int qos, int packetId, Consumer<Result<Queued>> done) {
+        published = message;
         note("publish " + message.subject(), done);
     }
 
@@ -114,6 +128,7 @@ final class TestingSession implements MqttSession {
 
     @Override
     public void detach(boolean publishWill, long expirySeconds) {
+        detachedExpiry = expirySeconds;
         note(publishWill ? "detach with will" : "detach", null);
     }
 }

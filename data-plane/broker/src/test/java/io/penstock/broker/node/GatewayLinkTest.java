@@ -6,6 +6,7 @@ import static io.penstock.broker.node.TestingRegions.remote;
 import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
 import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.region.GatewaySnapshot;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How gateway connections begin, move and end. */
 class GatewayLinkTest {
@@ -219,6 +222,54 @@ class GatewayLinkTest {
                 assertThat(links.get(byDistance.getLast()).until("RMSG A x | q 2\r\n"))
                         .doesNotContain("RMSG");
             }
+        }
+    }
+
+    @Test
+    void aNodeThatDialsAgainReplacesItsConnectionAndItsInterest() throws Exception {
+        Broker east = regions.add("east");
+        Account account = east.accounts().getOrCreate("A");
+        try (RawClient old = TestingGateway.dial(east, "west", null, null);
+                RawClient north = TestingGateway.dial(east, "north", null, null)) {
+            old.exchange("RS+ A old\r\n");
+            north.exchange("RS+ A north\r\n");
+            try (RawClient west = TestingGateway.dial(east, "west", null, null)) {
+                west.exchange("RS+ A new\r\n");
+                old.untilClosed();
+                await("the old interest to go", () -> !account.hasInterest("old"));
+                assertThat(List.of("new", "north")).allMatch(account::hasInterest);
+            }
+        }
+    }
+
+    @Test
+    void anAccountThatStaysInItsRegionNeitherTellsNorHearsAnything() throws Exception {
+        try (TestingGateway west = new TestingGateway("west")) {
+            Broker east = regions.add(gateway("east").remotes(List.of(remote("west", west.port()))));
+            east.accounts().getOrCreate("B").setRegionLocal(true);
+            RawClient told = west.admit();
+            RawClient local = regions.client(east, "b", "x");
+            RawClient shared = regions.client(east, "a", "x");
+            assertThat(told.until("RS+ A end")).doesNotContain("RS+ B");
+            try (RawClient caller = TestingGateway.dial(east, "west", null, null)) {
+                caller.exchange("RMSG B x 1\r\n.\r\nRMSG A x 2\r\n..\r\nRMSG A end 0\r\n\r\n");
+                assertThat(messages(shared)).containsExactly("MSG x 0 2");
+                regions.client(east, "b").send(END);
+                assertThat(messages(local)).isEmpty();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RS+ A x", "RMSG A x 0\r\n", "CONNECT {}", "-ERR 'no'", "INFO ["})
+    void aNodeClosesAConnectionThatItDialledWhenTheOtherSideSaysTooMuch(String line) throws Exception {
+        try (TestingGateway west = new TestingGateway("west")) {
+            Broker east = regions.add(gateway("east").remotes(List.of(remote("west", west.port()))));
+            RawClient link = west.admit();
+            link.send(line + "\r\n");
+            link.untilClosed();
+            assertThat(east.regions().totals().stale()).isZero();
+            assertThat(east.accounts().getOrCreate("A").hasInterest("x")).isFalse();
         }
     }
 
