@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,33 @@ class NodeRepliesTest {
         assertThat(refusePasswords("{\"takes_passwords\":true,\"cluster_version\":11}"))
                 .isFalse();
         assertThat(refusePasswords()).isFalse();
+    }
+
+    @Test
+    void aChangeIsCompleteOnlyIfEveryKnownNodeConfirmsAndNoneRefuses() {
+        NodeReplies replies = new NodeReplies(new ObjectMapper());
+        byte[] confirmed = "{\"server\":{\"id\":\"a\"},\"data\":{\"code\":200}}".getBytes(StandardCharsets.UTF_8);
+        byte[] refused = "{\"server\":{\"id\":\"b\",\"name\":\"n2\"},\"error\":{\"description\":\"full\"}}"
+                .getBytes(StandardCharsets.UTF_8);
+
+        assertThat(replies.outcome(Set.of("a"), List.of(confirmed)).complete()).isTrue();
+        assertThat(replies.outcome(Set.of(), List.of()).complete()).isFalse();
+        assertThat(replies.outcome(Set.of("a", "b"), List.of(confirmed, confirmed)))
+                .isEqualTo(new NodeClaims.Outcome(2, 1, List.of("node b did not answer")));
+        assertThat(replies.outcome(Set.of("a"), List.of(confirmed, refused)))
+                .isEqualTo(new NodeClaims.Outcome(2, 1, List.of("node n2: full")));
+    }
+
+    @Test
+    void eachFigureOfANodeGoesToItsField() {
+        NodeReplies replies = new NodeReplies(new ObjectMapper());
+        String statsz = """
+                {"server":{"name":"n1","tags":["az:a"]},"statsz":{"connections":7,"jetstream":{"config":{"max_storage":1,"max_memory":4},
+                 "stats":{"reserved_storage":2,"storage":3,"reserved_memory":5,"memory":6}}}}""";
+
+        assertThat(replies.capacity(statsz.getBytes(StandardCharsets.UTF_8)))
+                .contains(new NodeCapacity("n1", List.of("az:a"), 1, 2, 3, 4, 5, 6, 7));
+        assertThat(replies.capacity("no JSON".getBytes(StandardCharsets.UTF_8))).isEmpty();
     }
 
     private static boolean refusePasswords(String... replies) {
