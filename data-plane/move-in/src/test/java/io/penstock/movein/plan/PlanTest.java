@@ -192,6 +192,112 @@ class PlanTest {
         assertThat(move.resetTo()).isEqualTo(reset);
     }
 
+    private static void assertOnly(List<String> lines, String part) {
+        assertThat(lines).hasSize(part == null ? 0 : 1).allMatch(line -> line.contains(part));
+    }
+
+    private static Side alone(
+            String version, long maxPayload, String usage, List<JsonNode> consumers, JsonNode... streams) {
+        return new Side(
+                version, "A", false, maxPayload, TestingJson.of(usage), List.of(streams), Map.of("S", consumers));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            # settings                                  | the account's limits          | obstacle                 | note
+            'mirror':{'name':'O'}                       |                               | it copies other streams  |
+            'sources':[{'name':'O'}]                    |                               | it copies other streams  |
+            'num_replicas':2                            |                               | Use --replicas 1         |
+            'storage':'memory','retention':'interest'   |                               |                          |
+            'placement':{'tags':['a']}                  |                               |                          | placement
+            'placement':{}                              |                               |                          |
+            'no_ack':true                               |                               |                          | no_ack
+            'name':'KV_b'                               |                               |                          | read old values
+            'name':'OBJ_b'                              |                               |                          | read old values
+            'max_bytes':-1                              | 'max_bytes_required':true     | requires max_bytes       |
+            'max_bytes':1                               | 'max_bytes_required':true     |                          |
+            'max_bytes':9                               | 'storage_max_stream_bytes':9  |                          |
+            'max_bytes':9                               | 'storage_max_stream_bytes':8  | allows 8 B for a stream  |
+            'max_bytes':9,'storage':'memory'            | 'memory_max_stream_bytes':8   | allows 8 B for a stream  |
+            'storage':'memory'                          | 'max_memory':99               | 99 B of memory           |
+            'storage':'memory'                          | 'max_storage':0               |                          |
+            'max_bytes':200                             | 'max_storage':199             | would need 200 B         |
+            """)
+    void namesWhatStandsInTheWayOfAStream(String settings, String limits, String obstacle, String note) {
+        Side target = alone("2.15.0", 1, "{'limits':{" + (limits == null ? "" : limits) + "}}", List.of());
+
+        Plan plan = Plan.of(alone("2.15.0", 1, "{}", List.of(), stream("S", settings)), target, ALL);
+
+        assertOnly(plan.obstacles(), obstacle);
+        assertOnly(plan.notes(), note);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            # origin | retention | consumer                                                | moves | note                | not kept
+            2.11.0   | limits    | 'durable_name':'c'                                      | 1     |                     | delivery counts
+            2.10.29  | limits    | 'durable_name':'c'                                      | 1     | cannot pause        | delivery counts
+            2.11.0   | limits    | 'durable_name':'c','deliver_policy':'last_per_subject'  | 1     | is replaced         | first pass
+            2.11.0   | limits    | 'durable_name':'c','opt_start_time':'2026-02-01T00:00:00Z' | 1  | is replaced         | delivery counts
+            2.11.0   | limits    | 'ack_policy':'explicit'                                 | 0     |                     | without a durable
+            2.11.0   | interest  | 'ack_policy':'explicit'                                 | 1     | has no durable name | the ids of
+            2.11.0   | interest  | 'ack_policy':'none'                                     | 0     |                     | without a durable
+            2.11.0   | limits    | 'durable_name':'c','sourcing':true                      | 0     | stays at the origin | mirror or source
+            2.11.0   | interest  | 'ack_policy':'flow_control'                             | 0     | stays at the origin | mirror or source
+            """)
+    void saysWhatBecomesOfAConsumer(
+            String version, String retention, String settings, int moves, String note, String notKept) {
+        JsonNode consumer = TestingJson.of(
+                "{'name':'c','created':'2026-01-01T00:00:00Z','config':{'deliver_policy':'all'," + settings + "}}");
+        Side origin = alone(version, 1, "{}", List.of(consumer), stream("S", "'retention':'" + retention + "'"));
+
+        Plan plan = Plan.of(origin, alone("2.15.0", 1, "{}", List.of()), ALL);
+
+        assertThat(plan.moves().getFirst().consumers()).hasSize(moves);
+        assertOnly(plan.notes(), note);
+        assertThat(NotKept.of(plan.moves(), origin)).last().asString().contains(notKept);
+    }
+
+    @Test
+    void countsWhatTheTargetHasAndLetsTheUserOverruleLimitsAndReplicas() {
+        JsonNode worker = TestingJson.of("{'config':{'durable_name':'c','deliver_policy':'all'}}");
+        Side origin = alone("2.15.0", 2, "{}", List.of(worker, worker), stream("S", "'num_replicas':3"));
+        JsonNode present = stream("T", "'num_replicas':1");
+        Side roomy = alone("2.15.0", 1, "{'limits':{'max_streams':2,'max_consumers':2}}", List.of(), present);
+        Side tight = alone("2.15.0", 2, "{'limits':{'max_streams':1,'max_consumers':1}}", List.of(), present);
+        Plan.Choice single = new Plan.Choice(Set.of(), Set.of(), 1, false);
+
+        assertThat(Plan.of(origin, roomy, single).obstacles()).isEmpty();
+        assertOnly(Plan.of(origin, roomy, single).notes(), "takes messages of 2 B, the target of 1 B");
+        List<String> shortages = Plan.of(origin, tight, single).obstacles();
+        assertThat(shortages)
+                .containsExactly(
+                        "The account allows 1 stream and would have 2.",
+                        "The account allows 1 consumer and would have 2.");
+        Plan overruled = Plan.of(origin, tight, new Plan.Choice(Set.of(), Set.of(), 1, true));
+        assertThat(overruled.obstacles()).isEmpty();
+        assertThat(overruled.notes()).isEqualTo(shortages);
+    }
+
+    @Test
+    void readsFromTheMarksHowFarAnEarlierRunCame() {
+        JsonNode stream = stream("S", "'num_replicas':1");
+        JsonNode stopped = info(StreamConfigs.stopped(stream, Instant.EPOCH, 0));
+        Side origin = side("2.15.0", "{}", stopped);
+
+        for (JsonNode copy : List.of(StreamConfigs.mirror(stream, 1, "api"), StreamConfigs.restored(stream, 1))) {
+            Plan plan = Plan.of(origin, side("2.15.0", "{}", info(copy)), ALL);
+            assertThat(plan.moves().getFirst().stage()).isEqualTo(StreamMove.Stage.MIRRORING);
+            assertThat(plan.obstacles()).isEmpty();
+            assertOnly(plan.notes(), "no writes since 1970");
+        }
+        Side moved = side("2.15.0", "{}", info(StreamConfigs.moved(stopped, Instant.EPOCH)));
+        assertOnly(Plan.of(moved, side("2.15.0", "{}"), ALL).notes(), "this target does not have it");
+        assertThat(Plan.of(moved, side("2.15.0", "{}", stream), ALL).obstacles())
+                .isEmpty();
+        assertOnly(Plan.of(origin, side("2.15.0", "{}", stream), ALL).obstacles(), "another stream of this name");
+    }
+
     @Test
     void namesTheStreamsOnBothSidesThatCopyAMovedOne() {
         Side origin = side("2.15.3", "{}", stream("S", "'num_replicas':1"), stream("M", "'mirror':{'name':'S'}"));

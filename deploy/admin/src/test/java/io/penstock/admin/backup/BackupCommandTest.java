@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,6 +170,31 @@ class BackupCommandTest {
         assertRefused(incomplete + " is incomplete", "restore");
         assertRefused("not in the backup: stream LOST", "verify");
         assertRefused("has no backup ../x", "verify", "--backup", "../x");
+    }
+
+    @Test
+    void refusesARestoreWithAnotherWrappingKeyBeforeItLooksAtTheTarget() throws IOException {
+        Path wrapping = Files.writeString(folder.resolve("kek"), "# both\n" + OTHER_KEY + "\n\n " + KEY + " \n");
+        List<String> fingerprints = WrappingKeys.fingerprints(Optional.of(wrapping));
+        assertThat(fingerprints).hasSize(2).doesNotContain(KEY);
+        catalog.begin(Instant.parse("2027-01-02T00:00:00Z"), "OPERATOR")
+                .write(new Manifest(
+                        "OPERATOR",
+                        "",
+                        List.of(),
+                        null,
+                        fingerprints,
+                        null,
+                        List.of(),
+                        List.of(),
+                        List.of("a stream")));
+        String settings = "backup.key=%s\nkeystore.kek-file=%s\npostgres.bin=%s".formatted(KEY, wrapping, folder);
+
+        Files.writeString(wrapping, "# both\nanother");
+        assertThat(run(settings, "restore", "--allow-missing").output()).contains("is not the wrapping key");
+        Files.writeString(wrapping, "another\n" + KEY);
+        assertThat(run(settings, "restore", "--allow-missing").output()).contains("pg_restore cannot be run");
+        assertRefused("either --keep-mqtt or --replace-mqtt", "restore", "--keep-mqtt", "--replace-mqtt");
     }
 
     @Test

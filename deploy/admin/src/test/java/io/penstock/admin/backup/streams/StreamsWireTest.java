@@ -17,17 +17,6 @@ import io.penstock.admin.backup.work.Progress;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
 import io.penstock.admin.support.Pause;
-import io.penstock.claims.AccountClaims;
-import io.penstock.claims.AccountLimits;
-import io.penstock.claims.JetStreamClaimLimits;
-import io.penstock.claims.JwtEncoder;
-import io.penstock.claims.KeyType;
-import io.penstock.claims.NKeyPair;
-import io.penstock.claims.OperatorClaims;
-import io.penstock.claims.Permissions;
-import io.penstock.claims.SigningKey;
-import io.penstock.claims.UserClaims;
-import io.penstock.claims.UserLimits;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.tls.OutgoingTls;
 import io.penstock.testkit.Programs;
@@ -40,9 +29,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,8 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backs up and restores the streams of a real node. */
 @Tag("wire")
 class StreamsWireTest {
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     @TempDir
     Path folder;
 
@@ -72,9 +57,7 @@ class StreamsWireTest {
     private int refusals;
     private final int mqttPort = ServerProcess.freePort();
     private final int gatewayPort = ServerProcess.freePort();
-    private String devicePassword;
-    private String trust;
-    private Nodes.Logins logins;
+    private final TestingTenant tenant = new TestingTenant();
 
     /** A folder that takes no stream with more than 1,000 bytes. */
     private final class TestingSmallStore implements Store {
@@ -117,76 +100,24 @@ class StreamsWireTest {
 
     @BeforeEach
     void start() throws IOException {
-        Installation.Credential manager = startServer();
+        server = startNode(
+                "local", mqttPort, "gateway { name: local, listen: \"127.0.0.1:%d\" }".formatted(gatewayPort));
         Installation.Region region = new Installation.Region("local", List.of(server.url()), true);
-        logins = new Nodes.Logins() {
-            @Override
-            public Installation.Credential account(String id) {
-                return manager;
-            }
-
-            @Override
-            public Installation.Credential metering() {
-                throw new UnsupportedOperationException("no usage is copied");
-            }
-        };
-        nodes = new Nodes(List.of(region), logins, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
+        nodes = new Nodes(List.of(region), tenant, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
         link = nodes.link("a", region);
         backup = new Catalog(new TestingSmallStore(), List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
                 .begin(Instant.EPOCH, "OPERATOR");
     }
 
-    /** Returns a management user of the node's one tenant. */
-    private Installation.Credential startServer() {
-        NKeyPair operator = NKeyPair.generate(KeyType.OPERATOR, RANDOM);
-        NKeyPair signer = NKeyPair.generate(KeyType.OPERATOR, RANDOM);
-        NKeyPair management = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
-        NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
-        String system = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
-        NKeyPair devices = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
-        String account = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
-        UserLimits bearer =
-                new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
-        String device = NKeyPair.generate(KeyType.USER, RANDOM).publicKey();
-        devicePassword =
-                JwtEncoder.encode(UserClaims.of(device, "d", account, UserLimits.SCOPED, List.of()), devices, 1);
-        AccountClaims claims = AccountClaims.builder(account, "a")
-                .limits(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, 0, 0, 0, false)))
-                .signingKeys(List.of(
-                        new SigningKey(devices.publicKey(), new SigningKey.Scope("devices", bearer, "")),
-                        new SigningKey(
-                                management.publicKey(),
-                                new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""))))
-                .build();
-        trust = """
-                operator: "%s"
-                authorization { timeout: 10 }
-                resolver: MEMORY
-                resolver_preload { %s: "%s", %s: "%s" }
-                """.formatted(
-                JwtEncoder.encode(
-                        OperatorClaims.of(operator.publicKey(), "o", List.of(signer.publicKey()), system), operator, 1),
-                system,
-                JwtEncoder.encode(AccountClaims.builder(system, "SYS").build(), signer, 1),
-                account,
-                JwtEncoder.encode(claims, signer, 1));
-        server = startNode(
-                "local", mqttPort, "gateway { name: local, listen: \"127.0.0.1:%d\" }".formatted(gatewayPort));
-        return new Installation.Credential(
-                JwtEncoder.encode(
-                        UserClaims.of(user.publicKey(), "u", account, UserLimits.SCOPED, List.of()), management, 1),
-                new String(user.seed(), StandardCharsets.US_ASCII));
-    }
-
     private ServerProcess startNode(String name, int mqtt, String gateway) {
-        ServerProcess node =
-                ServerProcess.start(Programs.broker(), folder.resolve(name), """
+        ServerProcess node = ServerProcess.start(
+                Programs.broker(), folder.resolve(name), """
                 server_name: %s
                 jetstream { store_dir: "@STORE@" }
                 mqtt { listen: "127.0.0.1:%d" }
                 %s
                 %s
-                """.formatted(name, mqtt, trust, gateway));
+                """.formatted(name, mqtt, tenant.trust, gateway));
         // The MQTT port opens after the client port.
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
@@ -230,7 +161,7 @@ class StreamsWireTest {
                 """.formatted(early, late);
         try (ServerProcess first = startNode("early", ServerProcess.freePort(), cluster.formatted(early))) {
             Installation.Region region = new Installation.Region("local", List.of(first.url()), true);
-            Nodes target = new Nodes(List.of(region), logins, OutgoingTls.of(Optional.empty()), Duration.ofSeconds(1));
+            Nodes target = new Nodes(List.of(region), tenant, OutgoingTls.of(Optional.empty()), Duration.ofSeconds(1));
             StreamRestore restore = new StreamRestore(target, backup, copies, workers);
             var formed = CompletableFuture.runAsync(() -> restore.awaitClusters(Duration.ofMinutes(3)));
             Awaitility.await()
@@ -257,7 +188,7 @@ class StreamsWireTest {
                             Connect.of(MqttWireClient.V5, "d" + i)
                                     .persistent(3_600)
                                     .will(will)
-                                    .login("d", devicePassword))
+                                    .login("d", tenant.devicePassword))
                     .close();
         }
         List<Manifest.StreamCopy> copies = copy().copies();
@@ -298,7 +229,7 @@ class StreamsWireTest {
         try (ServerProcess west = startNode("west", westPort, gateway)) {
             List<Installation.Region> regions =
                     List.of(nodes.regions().getFirst(), new Installation.Region("west", List.of(west.url()), true));
-            nodes = new Nodes(regions, logins, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
+            nodes = new Nodes(regions, tenant, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
             for (Installation.Region region : regions) {
                 try (Link there = nodes.link("a", region)) {
                     Awaitility.await()
@@ -384,7 +315,7 @@ class StreamsWireTest {
 
     private MqttWireClient device(int port, String clientId) {
         return MqttWireClient.connect(
-                port, Connect.of(MqttWireClient.V3, clientId).persistent().login("d", devicePassword));
+                port, Connect.of(MqttWireClient.V3, clientId).persistent().login("d", tenant.devicePassword));
     }
 
     @Test

@@ -1,0 +1,198 @@
+package io.penstock.admin.backup.streams;
+
+import static io.penstock.admin.TestingHttpService.json;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.admin.backup.archive.Backup;
+import io.penstock.admin.backup.archive.BackupKey;
+import io.penstock.admin.backup.archive.Catalog;
+import io.penstock.admin.backup.archive.Manifest;
+import io.penstock.admin.backup.archive.Manifest.StreamCopy;
+import io.penstock.admin.backup.service.Installation;
+import io.penstock.admin.backup.store.FolderStore;
+import io.penstock.admin.backup.work.Progress;
+import io.penstock.admin.backup.work.Workers;
+import io.penstock.support.tls.OutgoingTls;
+import io.penstock.testkit.Programs;
+import io.penstock.testkit.ServerProcess;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a backup holds and a restore brings back, on one shared node. */
+@Tag("wire")
+class StreamCopiesWireTest {
+    private static final TestingTenant TENANT = new TestingTenant();
+
+    @AutoClose
+    private static ServerProcess server;
+
+    private final StringWriter output = new StringWriter();
+    private final Workers workers = new Workers(1, new Progress(new PrintWriter(output), new PrintWriter(output)));
+    private Nodes nodes;
+    private Link link;
+    private Backup backup;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        server =
+                ServerProcess.start(Programs.broker(), folder, "jetstream { store_dir: \"@STORE@\" }\n" + TENANT.trust);
+    }
+
+    private static Nodes nodes(boolean connected) {
+        Installation.Region region = new Installation.Region("local", List.of(server.url()), connected);
+        return new Nodes(List.of(region), TENANT, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
+    }
+
+    @BeforeEach
+    void connect(@TempDir Path folder) throws IOException {
+        nodes = nodes(true);
+        link = nodes.link("a", nodes.regions().getFirst());
+        backup = new Catalog(new FolderStore(folder), List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
+                .begin(Instant.EPOCH, "OPERATOR");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        deleteAll();
+        link.close();
+    }
+
+    private void deleteAll() throws IOException {
+        for (JsonNode name : link.api("STREAM.NAMES", json("{}")).path("streams")) {
+            link.api("STREAM.DELETE." + name.asText(), json("{}"));
+        }
+    }
+
+    private void stream(String verb, String name, String settings) throws IOException {
+        link.api("STREAM." + verb + "." + name, json("{'name':'" + name + "'" + settings + "}"));
+    }
+
+    private void publish(String... subjects) throws IOException {
+        for (String subject : subjects) {
+            link.ask(subject, "abc".getBytes(US_ASCII), Link.ANSWER);
+        }
+    }
+
+    private String at(String stream, String pointer) throws IOException {
+        return link.info(stream).orElseThrow().at(pointer).asText();
+    }
+
+    private StreamBackup copy(Nodes from) throws IOException {
+        StreamBackup streams = new StreamBackup(from, backup, workers);
+        streams.copy(List.of("a"));
+        return streams;
+    }
+
+    private StreamRestore restore(List<StreamCopy> copies) throws IOException {
+        StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
+        restore.restore(/* survivors= */ false);
+        assertThat(restore.failed()).isEmpty();
+        return restore;
+    }
+
+    @Test
+    void followsWhatChangesDuringABackupAndRestoresThat() throws IOException {
+        for (String name : List.of("CHANGED", "SEALED", "GONE", "ANEW")) {
+            stream("CREATE", name, "");
+            publish(name);
+        }
+        StreamBackup streams = copy(nodes);
+        publish("CHANGED", "SEALED");
+        stream("UPDATE", "CHANGED", ",'max_msgs':7");
+        stream("UPDATE", "SEALED", ",'sealed':true");
+        link.api("STREAM.DELETE.GONE", json("{}"));
+        link.api("STREAM.DELETE.ANEW", json("{}"));
+        stream("CREATE", "ANEW", "");
+
+        streams.catchUp();
+
+        assertThat(streams.missing()).isEmpty();
+        assertThat(streams.copies())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactlyInAnyOrder(tuple("CHANGED", 1L), tuple("SEALED", 2L), tuple("ANEW", 0L));
+        deleteAll();
+        StreamRestore restore = restore(streams.copies());
+        assertThat(at("CHANGED", "/config/max_msgs")).isEqualTo("7");
+        assertThat(at("SEALED", "/state/messages")).isEqualTo("2");
+        for (StreamCopy copy : streams.copies()) {
+            assertThat(restore.creationTimes()).containsEntry(copy, at(copy.name(), "/created"));
+        }
+    }
+
+    @Test
+    void namesAStreamThatExistsAndDoesNotOverwriteIt() throws IOException {
+        stream("CREATE", "KEPT", "");
+        stream("CREATE", "LOST", "");
+        publish("LOST");
+        List<StreamCopy> copies = copy(nodes).copies();
+        publish("KEPT");
+        link.api("STREAM.DELETE.LOST", json("{}"));
+
+        assertThat(new StreamRestore(nodes, backup, copies, workers)
+                        .existing(NewerMqttStreams.find(nodes, copies, workers)))
+                .containsExactly("stream KEPT of account a");
+        restore(copies);
+
+        assertThat(List.of(at("KEPT", "/state/messages"), at("LOST", "/state/messages")))
+                .containsOnly("1");
+    }
+
+    @Test
+    void aSupersededStreamLeavesItsSubjectsAndItsNameToTheOther() throws IOException {
+        stream("CREATE", "S", "");
+        StreamCopy one = copy(nodes).copies().getFirst();
+        StreamCopy superseded = new StreamCopy("a", "local", "S", "", 0, true, null, one.part());
+        deleteAll();
+
+        StreamRestore restore = restore(List.of(superseded, one));
+
+        assertThat(restore.creationTimes()).containsEntry(one, at("S", "/created"));
+        assertThat(at("S", "/config/subjects/0")).isEqualTo("S");
+        assertThat(at("S_local", "/config/subjects/0")).isEqualTo("$PENSTOCK.restored.S_local");
+        assertThat(output.toString()).contains("is restored as S_local", "gets the subject");
+    }
+
+    @Test
+    void aRegionThatIsAwayMakesTheBackupIncomplete() throws IOException {
+        assertThat(copy(nodes(false)).missing()).singleElement().asString().startsWith("all streams in local");
+    }
+
+    @Test
+    void publishesTheUnreadUsageReportsAgain() throws IOException {
+        stream("CREATE", "USAGE", ",'subjects':['usage.>']");
+        publish("usage.a", "usage.read", "usage.b", "usage.c");
+        link.api("STREAM.MSG.DELETE.USAGE", json("{'seq':2}"));
+        UsageReports reports = new UsageReports(nodes, backup);
+
+        List<Manifest.Usage> saved = reports.save();
+        deleteAll();
+        stream("CREATE", "USAGE", ",'subjects':['usage.>']");
+        reports.restore(saved);
+
+        assertThat(saved)
+                .extracting(Manifest.Usage::region, Manifest.Usage::reports)
+                .containsExactly(tuple("local", 3L));
+        assertThat(reports.missing()).isEmpty();
+        assertThat(at("USAGE", "/state/messages")).isEqualTo("3");
+        assertThat(link.api("STREAM.MSG.GET.USAGE", json("{'seq':3}"))
+                        .get("message")
+                        .toString())
+                .contains("\"usage.c\"", "\"YWJj\"");
+    }
+}
