@@ -41,6 +41,8 @@ describe('nats stream add', () => {
     [{ mirror: { name: 'B' }, mirror_direct: true }, '--mirror=B --allow-mirror-direct'],
     [{ sources: [{ name: 'B' }, { name: 'C' }] }, '--source=B --source=C'],
     [{ placement: { cluster: 'eu', tags: ['a', 'b'] } }, '--cluster=eu --tag=a --tag=b'],
+    [{ allow_direct: false }, '--no-allow-direct'],
+    [{ allow_direct: undefined }, '--no-allow-direct'],
     [{ allow_rollup_hdrs: true }, '--allow-rollup'],
     [{ deny_delete: true }, '--deny-delete'],
     [{ deny_purge: true }, '--deny-purge'],
@@ -117,6 +119,10 @@ describe('nats consumer add', () => {
     expect(beyond(consumerAddCommand('A', { name: 'w', ...config }), plain)).toBe(flags);
   });
 
+  it('asks the broker itself for unlimited pending acks', () => {
+    expect(request(consumerAddCommand('A', { name: 'w', max_ack_pending: -1 })).config.max_ack_pending).toBe(-1);
+  });
+
   it('gives the broker no durable name for a consumer that ends when it is idle, and its own fields as metadata', () => {
     const own = { dead_letter_subject: 'dead', key_token: 2, hold: '1m', nak_delay: ['1s', '2s'] };
     expect(request(consumerAddCommand('A', { name: 'w', backoff: ['1s'], inactive_threshold: '2s', ...own }))).toEqual({
@@ -148,6 +154,7 @@ describe('edits', () => {
     [{ max_age: '1h', max_bytes: 1, max_msgs: 2 }, '--max-age=1h --max-bytes=1 --max-msgs=2'],
     [{ max_msgs_per_subject: 3, max_msg_size: 4 }, '--max-msgs-per-subject=3 --max-msg-size=4'],
     [{ discard: 'new', duplicate_window: '1m', compression: 's2' }, '--discard=new --dupe-window=1m --compression=s2'],
+    [{ duplicate_window: null }, '--dupe-window=0s'],
     [{ allow_direct: true, allow_rollup_hdrs: false }, '--allow-direct --no-allow-rollup'],
     [{ allow_direct: false, allow_rollup_hdrs: true }, '--no-allow-direct --allow-rollup'],
     [{ deny_delete: true, deny_purge: false }, '--deny-delete --no-deny-purge'],
@@ -157,21 +164,33 @@ describe('edits', () => {
   });
 
   it.each<[ConsumerPatch, string]>([
-    [{ description: null, ack_wait: '5s', max_deliver: 2 }, "--description='' --wait=5s --max-deliver=2"],
+    [{ description: 'x', ack_wait: '5s', max_deliver: 2 }, '--description=x --wait=5s --max-deliver=2'],
     [{ max_ack_pending: 3, sample_freq: '5%', headers_only: true }, '--max-pending=3 --sample=5 --headers-only'],
     [{ sample_freq: null, headers_only: false, num_replicas: 3 }, '--sample=0 --no-headers-only --replicas=3'],
     [{ filter_subject: null, filter_subjects: ['a', 'b'] }, '--filter=a --filter=b'],
     [{ filter_subject: 'a', filter_subjects: null, inactive_threshold: '1m' }, '--filter=a --inactive-threshold=1m'],
     [{ max_batch: 4, max_bytes: 5, max_expires: '6s' }, '--max-pull-batch=4 --max-pull-bytes=5 --max-pull-expire=6s'],
-    [
-      { max_batch: null, max_bytes: null, max_expires: null },
-      '--max-pull-batch=0 --max-pull-bytes=0 --max-pull-expire=0s',
-    ],
+    [{ filter_subject: null }, "--filter=''"],
+    [{ filter_subjects: null, max_deliver: null }, "--filter='' --max-deliver=-1"],
   ])('of a consumer: %j', (patch, flags) => {
     expect(lines(ofConsumer(patch)[1]?.text).join(' ')).toBe(`nats consumer edit 'A#' 'w?' ${flags} --force`);
   });
 
+  it.each<ConsumerPatch>([
+    { description: null },
+    { ack_wait: null },
+    { max_ack_pending: -1 },
+    { inactive_threshold: null },
+    { max_batch: null },
+    { max_bytes: null },
+    { max_expires: '0s' },
+    { num_replicas: 0 },
+  ])('gives no flag that the CLI would ignore: %j', (patch) => {
+    expect(ofConsumer(patch)[1]?.text).toMatch(new RegExp(`^# ${Object.keys(patch)[0]}: no flag.*--config=FILE$`, 's'));
+  });
+
   it('names the fields that the CLI cannot change', () => {
+    expect(ofStream({ description: '' })[1]?.text).toMatch(/^# description: no flag.*--config=FILE$/s);
     expect(ofStream({ deletion_protection: true })[1]?.text).toMatch(
       /^# deletion_protection: no flag.*--config=FILE$/s,
     );

@@ -78,7 +78,8 @@ export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string 
     limit('max-msg-size', config.max_msg_size),
     config.duplicate_window ? `--dupe-window=${config.duplicate_window}` : null,
     config.compression === 's2' ? '--compression=s2' : null,
-    config.allow_direct ? '--allow-direct' : null,
+    // The CLI turns direct get on by default; the API does not.
+    config.allow_direct ? '--allow-direct' : '--no-allow-direct',
     config.allow_rollup_hdrs ? '--allow-rollup' : null,
     config.deny_delete ? '--deny-delete' : null,
     config.deny_purge ? '--deny-purge' : null,
@@ -117,15 +118,21 @@ export function streamCreateTabs(account: string, config: StreamCreate, minRepli
   ];
 }
 
-const EDIT_FLAGS: Record<string, (value: unknown) => string> = {
-  description: (value) => `--description=${shell(String(value))}`,
+/** Gives the flag that sets a field to a value, or null if the CLI cannot set that value. */
+type EditFlag = (value: unknown) => string | null;
+
+/** For a flag that the CLI ignores when its value is empty, zero or negative. */
+const onlySets = (name: string): EditFlag => (value) => (!value || value === '0s' || value === -1 ? null : `--${name}=${shell(String(value))}`);
+
+const EDIT_FLAGS: Record<string, EditFlag> = {
+  description: onlySets('description'),
   max_age: (value) => `--max-age=${String(value)}`,
   max_bytes: (value) => `--max-bytes=${String(value)}`,
   max_msgs: (value) => `--max-msgs=${String(value)}`,
   max_msgs_per_subject: (value) => `--max-msgs-per-subject=${String(value)}`,
   max_msg_size: (value) => `--max-msg-size=${String(value)}`,
   discard: (value) => `--discard=${String(value)}`,
-  duplicate_window: (value) => `--dupe-window=${String(value)}`,
+  duplicate_window: (value) => `--dupe-window=${String(value ?? '0s')}`,
   compression: (value) => `--compression=${String(value)}`,
   allow_direct: (value) => (value ? '--allow-direct' : '--no-allow-direct'),
   allow_rollup_hdrs: (value) => (value ? '--allow-rollup' : '--no-allow-rollup'),
@@ -133,32 +140,38 @@ const EDIT_FLAGS: Record<string, (value: unknown) => string> = {
   deny_purge: (value) => (value ? '--deny-purge' : '--no-deny-purge'),
 };
 
-const CONSUMER_EDIT: Record<string, (value: unknown) => string> = {
-  description: (value) => `--description=${shell(String(value ?? ''))}`,
-  ack_wait: (value) => `--wait=${String(value)}`,
-  max_deliver: (value) => `--max-deliver=${String(value)}`,
-  max_ack_pending: (value) => `--max-pending=${String(value)}`,
+const CONSUMER_EDIT: Record<string, EditFlag> = {
+  description: onlySets('description'),
+  ack_wait: onlySets('wait'),
+  max_deliver: (value) => `--max-deliver=${String(value ?? -1)}`,
+  max_ack_pending: onlySets('max-pending'),
   sample_freq: (value) => `--sample=${String(value ?? '0').replace('%', '')}`,
   headers_only: (value) => (value ? '--headers-only' : '--no-headers-only'),
-  filter_subject: (value) => (value ? `--filter=${shell(String(value))}` : ''),
-  filter_subjects: (value) => ((value as string[] | null) ?? []).map((subject) => `--filter=${shell(subject)}`).join(' '),
-  inactive_threshold: (value) => `--inactive-threshold=${String(value ?? '0s')}`,
-  max_batch: (value) => `--max-pull-batch=${String(value ?? 0)}`,
-  max_bytes: (value) => `--max-pull-bytes=${String(value ?? 0)}`,
-  max_expires: (value) => `--max-pull-expire=${String(value ?? '0s')}`,
-  num_replicas: (value) => `--replicas=${String(value ?? 0)}`,
+  filter_subjects: (value) => (value as string[]).map((subject) => `--filter=${shell(subject)}`).join(' ') || "--filter=''",
+  inactive_threshold: onlySets('inactive-threshold'),
+  max_batch: onlySets('max-pull-batch'),
+  max_bytes: onlySets('max-pull-bytes'),
+  max_expires: onlySets('max-pull-expire'),
+  num_replicas: onlySets('replicas'),
 };
 
+/** Puts both filter fields into `filter_subjects`, because the CLI has one flag for them. */
+function withFilterList(patch: ConsumerPatch): ConsumerPatch {
+  const { filter_subject: one, filter_subjects: many, ...others } = patch;
+  return one === undefined && many === undefined ? patch : { filter_subjects: one ? [one] : (many ?? []), ...others };
+}
+
 /** Flags of an edit, and the fields that the CLI has no flag for. */
-function editFlags(known: Record<string, (value: unknown) => string>, patch: object): { edits: string[]; rest: string[] } {
+function editFlags(known: Record<string, EditFlag>, patch: object): { edits: string[]; rest: string[] } {
   const edits: string[] = [];
   const rest: string[] = [];
   for (const [field, value] of Object.entries(patch)) {
-    if (field === 'subjects') edits.push(...((value as string[]) ?? []).map((subject) => `--subjects=${shell(subject)}`));
-    else if (known[field]) edits.push(known[field](value));
+    const flag = known[field]?.(value);
+    if (field === 'subjects' && (value as string[] | null)?.length) edits.push(...(value as string[]).map((subject) => `--subjects=${shell(subject)}`));
+    else if (flag) edits.push(flag);
     else rest.push(field);
   }
-  return { edits: edits.filter(Boolean), rest };
+  return { edits, rest };
 }
 
 function editCommand(verb: string, names: string[], { edits, rest }: { edits: string[]; rest: string[] }): string {
@@ -188,7 +201,7 @@ export function consumerEditTabs(account: string, consumer: Consumer, patch: Con
   const json = JSON.stringify(patch, null, 2);
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: editCommand('consumer edit', [consumer.stream_name, consumer.name], editFlags(CONSUMER_EDIT, patch)) },
+    { name: 'nats CLI', language: 'shell', text: editCommand('consumer edit', [consumer.stream_name, consumer.name], editFlags(CONSUMER_EDIT, withFilterList(patch))) },
     terraformTab('consumer', after),
     {
       name: 'curl',
@@ -212,9 +225,9 @@ function deliverFlag(config: ConsumerCreate): string {
   }
 }
 
-/** The CLI has no flag for a list of waits, and its --deliver takes an age but no time. */
+/** The CLI has no flag for a list of waits or for unlimited pending acks, and its --deliver takes an age but no time. */
 function consumerBeyondFlags(config: ConsumerCreate): boolean {
-  return Boolean(config.backoff?.length) || config.deliver_policy === 'by_start_time';
+  return Boolean(config.backoff?.length) || config.max_ack_pending === -1 || config.deliver_policy === 'by_start_time';
 }
 
 const GROUP_FLAG = { overflow: 'overflow-groups', pinned_client: 'pinned-groups', prioritized: 'prioritized-groups', none: '' };
