@@ -4,6 +4,7 @@ import { useUserIssuances } from '../api/queries';
 import type { Issuance, User } from '../api/types';
 import { DeviceLink } from '../connections/DeviceLink';
 import { FindingMark } from '../frame/FindingMark';
+import { useDenied } from '../frame/permissions';
 import { dateTime, exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useNow } from '../lib/use-now';
@@ -90,6 +91,7 @@ export function IssuanceTable({ rows, withUser }: { rows: readonly Issuance[]; w
 
 function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => void; onRevoke: () => void }) {
   const query = useUserIssuances(user.id, true);
+  const denied = useDenied('credentials:write');
   return (
     <div className="stack" style={{ padding: '10px 0 14px 18px' }}>
       {query.isPending ? <Loading what={`what was issued to ${user.name}`} columns={['Public key', 'State', 'Expires']} rows={1} /> : null}
@@ -97,11 +99,11 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
       {query.data ? <IssuanceTable rows={query.data} /> : null}
       <UserRateLimits user={user} />
       <div className="line wrap">
-        <Button size="compact" onClick={onIssue} blocked={user.state === 'revoked' ? 'A revoked user gets no new credential. Create another user.' : null}>
+        <Button size="compact" onClick={onIssue} blocked={user.state === 'revoked' ? 'A revoked user gets no new credential. Create another user.' : denied}>
           Issue another credential
         </Button>
         <CopyTerraform kind="user" object={user} what={`user ${user.name}`} size="compact" />
-        <Button size="compact" look="danger" onClick={onRevoke} blocked={user.state === 'revoked' ? 'Revoked already.' : null}>
+        <Button size="compact" look="danger" onClick={onRevoke} blocked={user.state === 'revoked' ? 'Revoked already.' : denied}>
           Revoke user
         </Button>
         {user.signing_key_group_name === 'mqtt-devices' ? (

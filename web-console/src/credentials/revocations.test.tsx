@@ -78,3 +78,14 @@ it('says of each user whether its credential works, and warns a week before its 
   const states = state.users.map(({ id }) => document.querySelector(`#row-${id} td:nth-child(3)`)?.textContent.trim());
   expect(states).toEqual(users.map(([, word]) => word));
 });
+
+it('blocks issuing to a user and revoking it without the permission', async () => {
+  const state = emptyState();
+  state.users = state.groups.map((group) => makeUser('worker', group, Date.now()));
+  const app = renderOrders('/credentials', {}, state);
+  await press('worker');
+  await expectNeeds(app, [
+    ['Issue another credential', 'credentials:write'],
+    ['Revoke user', 'credentials:write'],
+  ]);
+});
