@@ -150,6 +150,93 @@ class ReloadTest {
                 .hasMessageContaining("config reload not supported for " + message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            http: "%s:1"                                              | a      | b      | HTTPHost
+            http_base_path: %s                                        | a      | b      | HTTPBasePath
+            max_subscriptions: %s                                     | 1      | 2      | MaxSubs
+            max_subscription_tokens: %s                               | 1      | 2      | MaxSubTokens
+            max_closed_clients: %s                                    | 1      | 2      | MaxClosedClients
+            no_header_support: %s                                     | false  | true   | NoHeaderSupport: old=false
+            allow_non_tls: %s                                         | false  | true   | AllowNonTLS
+            lame_duck_duration: "%s"                                  | 1m     | 2m     | LameDuckDuration
+            lame_duck_grace_period: "%s"                              | 1s     | 2s     | LameDuckGracePeriod
+            cluster { listen: "%s" }                                  | a:1    | b:1    | Cluster.Host
+            cluster { listen: "%s" }                                  | a:1    | a:2    | Cluster.Port
+            cluster { port: 1, peer_listen: "%s" }                    | a:2    | a:3    | Cluster.PeerListen
+            leafnodes { listen: "%s" }                                | a:1    | a:2    | LeafNode.Listen
+            default_js_domain { "$G": %s }                            | a      | b      | JsAccDefaultDomain
+            feature_flags { f: %s }                                   | false  | true   | FeatureFlags
+            no_system_account: %s                                     | false  | true   | NoSystemAccount
+            websocket { no_tls: true, port: %s }                      | 1      | 2      | Websocket
+            websocket { no_tls: true, port: 1, same_origin: %s }      | false  | true   | Websocket
+            websocket { no_tls: true, port: 1, origin: "http://%s" }  | a      | b      | Websocket
+            websocket { no_tls: true, port: 1, token_cookie: %s }     | a      | b      | Websocket
+            authorization { users: [{user: a}] }, no_auth_user: "%s"  | ''     | a      | NoAuthUser
+            authorization { users: [{user: a}] }, no_auth_user: "%s"  | a      | ''     | NoAuthUser
+            jetstream { max_file: %s }                                | 2      | 1      | decreasing
+            jetstream { %s: 2 }                                       | max_file | max_buffered_msgs | jetstream dynamic
+            jetstream { unique_tag: %s }                              | a      | b      | JetStreamUniqueTag
+            jetstream { replace_after: "%s" }                         | 1s     | 2s     | JetStreamReplaceAfter
+            jetstream { linger: "%s" }                                | 1ms    | 2ms    | JetStreamLinger
+            jetstream { strict: %s }                                  | true   | false  | NoJetStreamStrict: old=false
+            jetstream { sync_interval: "%s" }                         | always | 2m     | SyncAlways
+            jetstream { sync_interval: "%s" }                         | 1s     | 2s     | SyncInterval
+            jetstream { request_queue_limit: %s }                     | 1      | 2      | JetStreamRequestQueueLimit
+            resolver: MEMORY, operator: "eyJa.b.%s"                   | c      | d      | TrustedOperators
+            operator: "eyJa.b.c", resolver { type: %s, dir: d }       | memory | full   | AccountResolver
+            """)
+    void namesTheSettingThatNeedsARestart(String file, String old, String next, String name) {
+        assertThatThrownBy(() -> between(file.replace("%s", old), file.replace("%s", next)))
+                .hasMessageStartingWith("config reload not supported for " + name);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            trace: %s                                                     | false | true  | trace = true
+            logtime: %s                                                   | true  | false | logtime = false
+            log_file: %s                                                  | a     | b     | log_file = b
+            max_control_line: %s                                          | 512   | 1024  | max_control_line = 1024
+            ping_max: %s                                                  | 1     | 2     | ping_max = 2
+            write_deadline: "%s"                                          | 1s    | 2s    | write_deadline = 2s
+            no_fast_producer_stall: %s                                    | false | true  | fast producers will not be stalled
+            proxy_protocol { trusted: "10.0.0.%s" }                       | 1     | 2     | proxy_protocol
+            pid_file: %s                                                  | a     | b     | pid_file = b
+            server_tags: %s                                               | a     | b     | tags
+            server_metadata { k: %s }                                     | a     | b     | metadata
+            leafnodes { port: 1, isolate: %s }                            | false | true  | leafnodes
+            cluster { port: 1, no_advertise: %s }                         | false | true  | cluster no_advertise = true
+            cluster { port: 1, pool_size: %s }                            | 1     | 2     | cluster pool_size = 2
+            cluster { port: 1, accounts: %s }                             | A     | B     | cluster accounts = [B]
+            cluster { port: 1, compression: %s }                          | fast  | best  | cluster compression = s2_best
+            cluster { port: 1, permissions { import: %s } }               | a     | b     | cluster permissions
+            cluster { port: 1, authorization { user: u, password: %s } }  | a     | b     | cluster authorization
+            jetstream { max_mem: %s }                                     | 1     | 2     | JetStream max_mem_store = 2
+            jetstream { max_file: %s }                                    | 1     | 2     | JetStream max_file_store = 2
+            jetstream { log_retention: %s }                               | 2     | 1     | JetStream log_retention = 1
+            jetstream { copy_rate: %s }                                   | 1M    | 0     | JetStream copy_rate = 0
+            jetstream { limits { max_ack_pending: %s } }                  | 1     | 2     | JetStream limits
+            jetstream { limits { batch { max_msgs: %s } } }               | 1     | 2     | JetStream limits
+            """)
+    void changesOneSettingAndLeavesUsersAlone(String file, String old, String next, String change) throws Exception {
+        assertThat(between(file.replace("%s", old), file.replace("%s", next)))
+                .isEqualTo(new Reload(List.of(change), false));
+    }
+
+    @Test
+    void putsAccountsIntoForceAgainWhenWhatTheyDependOnMayHaveChanged() throws Exception {
+        String trusted = "operator: \"eyJa.b.c\", resolver: ";
+
+        assertThat(between("jetstream: false", "jetstream: true"))
+                .isEqualTo(new Reload(List.of("JetStream = true"), true));
+        assertThat(between("cluster { name: a }", "cluster { name: b }"))
+                .isEqualTo(new Reload(List.of("cluster name = b"), true));
+        for (String resolver : List.of("MEMORY", "URL(http://h/)")) {
+            assertThat(between(trusted + "MEMORY", trusted + resolver))
+                    .isEqualTo(new Reload(List.of("accounts"), true));
+        }
+    }
+
     @Test
     void aQueueBoundOfZeroIsTheDefault() throws Exception {
         assertThat(options("jetstream { request_queue_limit: 0, max_buffered_msgs: 0, max_buffered_size: 0 }")

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A certificate for this machine that is its own authority, as PEM files. */
-final class TestingPem {
+public final class TestingPem {
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String ALIAS = "node";
 
@@ -21,7 +21,7 @@ final class TestingPem {
     private final Path key;
     private final KeyStore keys;
 
-    TestingPem(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+    public TestingPem(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
         Path file = directory.resolve("node.p12");
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")

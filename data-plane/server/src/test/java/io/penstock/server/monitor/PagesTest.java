@@ -1,30 +1,17 @@
 package io.penstock.server.monitor;
 
+import static io.penstock.server.monitor.TestingSource.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.broker.auth.AccessControl;
-import io.penstock.broker.node.Brokers;
-import io.penstock.broker.options.BrokerOptions;
-import io.penstock.broker.system.AccountReports;
-import io.penstock.server.config.Configuration;
-import io.penstock.server.config.Flags;
-import io.penstock.server.config.ServerOptions;
-import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,98 +19,41 @@ import org.junit.jupiter.api.io.TempDir;
 /** The pages over a broker in this process. */
 class PagesTest {
     private static final String CONFIGURATION = """
-            listen: "127.0.0.1:-1"
             server_tags: [az:a]
             accounts {
                 A { users: [ {user: a, password: a} ] }
-                B { users: [ {user: b, password: b} ] }
+                B { users: [ {user: b, password: b} ], rate_limits { messages: 5000, connects: 70 } }
             }
             """;
+
+    /** A publishes more messages and gets more bytes; B gets more messages and publishes more bytes. */
+    private static final String OF_A = "SUB x 1\r\nPUB x 7\r\n1234567\r\n" + "PUB none 0\r\n\r\n".repeat(3);
+
+    private static final String OF_B = "SUB y.* 1\r\nSUB y.z 2\r\nPUB y.z 1\r\n1\r\nPUB none 9\r\n123456789\r\n";
 
     @TempDir
     private Path directory;
 
+    @AutoClose
+    private TestingSource source;
+
     private Broker broker;
-    private AccessControl access;
     private Pages pages;
-
-    /** A server without JetStream and HTTP. */
-    private record TestingSource(Broker broker, AccountReports accounts, ServerOptions options, boolean isReady)
-            implements Source {
-        @Override
-        public InstantSource clock() {
-            return InstantSource.system();
-        }
-
-        @Override
-        public Instant configured() {
-            return Instant.EPOCH;
-        }
-
-        @Override
-        public JetStreamSource jetStream() {
-            return null;
-        }
-
-        @Override
-        public int httpPort() {
-            return 0;
-        }
-
-        @Override
-        public int httpsPort() {
-            return 0;
-        }
-
-        @Override
-        public Map<String, Long> requests() {
-            return Map.of("/varz", 3L);
-        }
-    }
 
     @BeforeEach
     void start() throws Exception {
-        Path file = directory.resolve("server.conf");
-        Files.writeString(file, CONFIGURATION);
-        ServerOptions options = Configuration.load(Flags.parse(List.of("-c", file.toString())), name -> null)
-                .options();
-        BrokerOptions own = options.broker().toBuilder().eventLoops(1).build();
-        broker = Brokers.create(
-                new ServerIdentity("NTEST", "test", ServerIdentity.PROTOCOL_VERSION, null, null, null, "1.2.3"), own);
-        access = AccessControl.install(broker, options.auth(), InstantSource.system());
-        broker.start().toCompletableFuture().get(20, TimeUnit.SECONDS);
-        pages = new Pages(new TestingSource(broker, access.reports(), options, true));
-    }
-
-    @AfterEach
-    void stop() {
-        broker.close();
-        access.close();
+        source = new TestingSource(directory, "test", CONFIGURATION);
+        broker = source.broker();
+        pages = new Pages(source);
     }
 
     private JsonNode page(String name, Map<String, String> query) throws PageException {
         return pages.page(name).answer(new HttpQuery(query::get));
     }
 
-    private Socket connect(String user, String lines) throws IOException {
-        Socket socket = new Socket(
-                broker.clientAddress().getAddress(), broker.clientAddress().getPort());
-        String connect = "CONNECT {\"verbose\":false,\"name\":\"of " + user + "\",\"user\":\"" + user + "\",\"pass\":\""
-                + user + "\"}\r\n" + lines + "PING\r\n";
-        socket.getOutputStream().write(connect.getBytes(StandardCharsets.ISO_8859_1));
-        StringBuilder received = new StringBuilder();
-        byte[] buffer = new byte[4096];
-        while (received.indexOf("PONG") < 0) {
-            int count = socket.getInputStream().read(buffer);
-            assertThat(count).as(received::toString).isPositive();
-            received.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
-        }
-        return socket;
-    }
-
     @Test
     void showsTheServer() throws Exception {
-        try (Socket client = connect("a", "PUB x 5\r\nhello\r\n")) {
+        try (Socket client = source.connect("a", "PUB x 5\r\nhello\r\n")) {
             JsonNode varz = page("varz", Map.of());
 
             assertThat(client.isConnected()).isTrue();
@@ -143,8 +73,8 @@ class PagesTest {
 
     @Test
     void listsConnectionsOfOneAccountOnly() throws Exception {
-        try (Socket first = connect("a", "SUB foo 1\r\nSUB bar q 2\r\n");
-                Socket second = connect("b", "")) {
+        try (Socket first = source.connect("a", "SUB foo 1\r\nSUB bar q 2\r\n");
+                Socket second = source.connect("b", "")) {
             JsonNode all = page("connz", Map.of("sort", "subs"));
             JsonNode one = page("connz", Map.of("acc", "A", "auth", "1", "subs", "detail"));
 
@@ -161,7 +91,7 @@ class PagesTest {
 
     @Test
     void remembersClosedConnections() throws Exception {
-        connect("a", "").close();
+        source.connect("a", "").close();
 
         Awaitility.await()
                 .until(() ->
@@ -175,7 +105,7 @@ class PagesTest {
 
     @Test
     void findsSubscriptionsThatMatchASubject() throws Exception {
-        try (Socket client = connect("a", "SUB foo.* 1\r\nSUB bar 2\r\n")) {
+        try (Socket client = source.connect("a", "SUB foo.* 1\r\nSUB bar 2\r\n")) {
             JsonNode matching = page("subsz", Map.of("acc", "A", "test", "foo.x", "subs", "1"));
 
             assertThat(client.isConnected()).isTrue();
@@ -195,26 +125,22 @@ class PagesTest {
 
     @Test
     void isAliveButNotHealthyBeforeTheListenersAreOpen() throws Exception {
-        Source starting = new TestingSource(broker, access.reports(), optionsOf(), false);
+        source.ready = false;
 
-        Healthz.Health health = new Healthz(starting).answer(new HttpQuery(name -> null));
+        Healthz.Health health = new Healthz(source).answer(new HttpQuery(name -> null));
 
         assertThat(health.code()).isEqualTo(503);
         assertThat(health.body().get("status").asText()).isEqualTo("unavailable");
         Map<String, String> alive = Map.of("js-server-only", "true");
-        assertThat(new Healthz(starting).answer(new HttpQuery(alive::get)).code())
+        assertThat(new Healthz(source).answer(new HttpQuery(alive::get)).code())
                 .as("but alive")
                 .isEqualTo(200);
     }
 
-    private static ServerOptions optionsOf() throws Exception {
-        return Configuration.load(Flags.parse(List.of()), name -> null).options();
-    }
-
     @Test
     void writesMetrics() throws Exception {
-        try (Socket client = connect("a", "PUB x 5\r\nhello\r\n")) {
-            String metrics = Metrics.of(new TestingSource(broker, access.reports(), optionsOf(), true));
+        try (Socket client = source.connect("a", "PUB x 5\r\nhello\r\n")) {
+            String metrics = Metrics.of(source);
 
             assertThat(client.isConnected()).isTrue();
             assertThat(metrics)
@@ -226,12 +152,115 @@ class PagesTest {
 
     @Test
     void showsWhatAnAccountHoldsOfTheMemoryBudgets() throws Exception {
-        try (Socket _ = connect("a", "SUB x 1\r\n")) {
-            assertThat(Metrics.of(new TestingSource(broker, access.reports(), optionsOf(), true)))
+        try (Socket _ = source.connect("a", "SUB x 1\r\n")) {
+            assertThat(Metrics.of(source))
                     .contains("penstock_memory_budget_bytes{budget=\"input\"} "
                             + broker.options().maxInputMemory())
                     .contains("penstock_memory_refusals_total{budget=\"subscriptions\"} 0\n")
                     .containsPattern("penstock_account_memory_bytes\\{account=\"A\",budget=\"subscriptions\"} [1-9]");
+        }
+    }
+
+    @Test
+    void sortsFiltersAndPagesConnections() throws Exception {
+        try (Socket _ = source.connect("a", OF_A);
+                Socket _ = source.connect("b", OF_B)) {
+            JsonNode second = source.page("connz", "user=b&subs=1").at("/connections/0");
+            Map<String, String> expected = Map.ofEntries(
+                    Map.entry("sort=subs", "b a"),
+                    Map.entry("sort=msgs_to", "b a"),
+                    Map.entry("sort=msgs_from", "a b"),
+                    Map.entry("sort=bytes_to", "a b"),
+                    Map.entry("sort=bytes_from", "b a"),
+                    Map.entry("limit=1", "a"),
+                    Map.entry("offset=1", "b"),
+                    Map.entry("offset=3", ""),
+                    Map.entry("user=a", "a"),
+                    Map.entry("cid=" + second.get("cid"), "b"),
+                    Map.entry("acc=B&filter_subject=y.q", "b"),
+                    Map.entry("acc=A&filter_subject=y.q", ""),
+                    Map.entry("mqtt_client=of a", ""),
+                    Map.entry("state=closed", ""));
+
+            for (Map.Entry<String, String> one : expected.entrySet()) {
+                JsonNode page = source.page("connz", "auth=1&" + one.getKey());
+                assertThat(String.join(" ", page.findValuesAsText("authorized_user")))
+                        .as(one.getKey())
+                        .isEqualTo(one.getValue());
+            }
+            assertThat(valuesOf(second, "in_msgs in_bytes out_msgs out_bytes subscriptions account"))
+                    .isEqualTo("2 10 2 2 2 B");
+            assertThat(second.get("subscriptions_list")).map(JsonNode::asText).containsOnly("y.*", "y.z");
+            JsonNode plain = source.page("connz", "limit=1");
+            assertThat(valuesOf(plain, "num_connections total offset limit")).isEqualTo("1 2 0 1");
+            assertThat(valuesOf(plain.at("/connections/0"), "in_msgs in_bytes out_msgs out_bytes"))
+                    .isEqualTo("4 7 1 7");
+            assertThat(plain.toString()).doesNotContain("authorized_user", "subscriptions_list");
+        }
+        assertThatThrownBy(() -> source.page("connz", "sort=reason")).hasMessageContaining("only valid on closed");
+        assertThatThrownBy(() -> source.page("connz", "filter_subject=x")).hasMessageContaining("with account");
+    }
+
+    @Test
+    void countsTrafficForTheServerAndForEachAccount() throws Exception {
+        try (Socket _ = source.connect("a", OF_A);
+                Socket _ = source.connect("b", OF_B)) {
+            assertThat(valuesOf(
+                            source.page("varz", ""), "in_client_msgs in_client_bytes out_client_msgs out_client_bytes"))
+                    .isEqualTo("6 17 3 9");
+            assertThat(source.samples())
+                    .contains(
+                            "connections_accepted_total 2",
+                            "mqtt_connections 0",
+                            "cluster_nodes 1",
+                            "received_messages_total 6",
+                            "received_bytes_total 17",
+                            "sent_messages_total 3",
+                            "sent_bytes_total 9",
+                            "account_received_messages_total{account=\"A\"} 4",
+                            "account_received_bytes_total{account=\"B\"} 10",
+                            "account_sent_messages_total{account=\"A\"} 1",
+                            "account_sent_bytes_total{account=\"B\"} 2",
+                            "account_unrouted_messages_total{account=\"A\"} 3",
+                            "account_connections{account=\"B\"} 1",
+                            "account_rate_limit{account=\"B\",rate=\"messages\"} 5000",
+                            "account_rate_limited_total{account=\"B\",rate=\"messages\"} 0",
+                            "account_refused_connects_total{account=\"B\"} 0")
+                    .noneMatch(sample -> sample.matches("account_(rate|refused).*(\"A\"|\"bytes\").*"));
+        }
+    }
+
+    @Test
+    void showsAnIdleAccountOnlyOnRequest() throws Exception {
+        try (Socket _ = source.connect("a", "")) {
+            assertThat(source.page("accstatz", "").findValuesAsText("acc"))
+                    .contains("A")
+                    .doesNotContain("B");
+            assertThat(source.page("accstatz", "unused=1").findValuesAsText("acc"))
+                    .contains("A", "B");
+            assertThat(source.page("accountz", "acc=B").findValuesAsText("account_name"))
+                    .containsExactly("B");
+        }
+    }
+
+    @Test
+    void showsTheSettingsInTheUnitsOfNatsServer() throws Exception {
+        try (TestingSource other = new TestingSource(directory, "other", """
+                max_connections: 1, max_subscriptions: 2, ping_interval: "3s", ping_max: 4, max_control_line: 500
+                max_payload: 600, max_pending: 700, write_deadline: "8s", http_base_path: m
+                authorization { token: hush, timeout: 9 }
+                websocket { listen: "127.0.0.1:-1", no_tls: true, handshake_timeout: 1, authorization { timeout: 7 } }
+                """)) {
+            JsonNode varz = other.page("varz", "");
+
+            assertThat(valuesOf(varz, "max_connections max_subscriptions ping_interval ping_max max_control_line"))
+                    .isEqualTo("1 2 3000000000 4 500");
+            assertThat(valuesOf(
+                            varz, "max_payload max_pending write_deadline auth_timeout http_base_path auth_required"))
+                    .isEqualTo("600 700 8000000000 9.0 /m true");
+            assertThat(valuesOf(varz.get("websocket"), "no_tls handshake_timeout auth_timeout"))
+                    .isEqualTo("true 1000000000 7.0");
+            assertThat(varz.toString()).doesNotContain("hush", "tls_required");
         }
     }
 }
