@@ -7,7 +7,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.Broker.Node;
+import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Messaging;
+import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.TestingAnswers;
+import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -41,13 +45,26 @@ public class TestingBroker implements Broker, Messaging {
     private final ObjectMapper json = new ObjectMapper();
     private final Map<String, Map<String, Stream>> accounts = new ConcurrentHashMap<>();
 
+    private final Map<String, TestingAnswers> prepared = new ConcurrentHashMap<>();
+
     private static final class Stream {
         private final String created = Instant.now().toString();
         private ObjectNode config;
         private final NavigableMap<Long, ObjectNode> messages = new TreeMap<>();
         private final Map<String, ObjectNode> consumers = new TreeMap<>();
         private long last;
+        private ObjectNode reported = JsonNodeFactory.instance.objectNode();
         private ObjectNode schemas = JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Notes the account's requests from now on. The answers prepared in it come before this broker's own. */
+    public TestingAnswers answers(String account) {
+        return prepared.computeIfAbsent(account, _ -> new TestingAnswers());
+    }
+
+    /** Sets further fields of a stream's info, written as for {@link SampleOf#json}. */
+    public synchronized void report(String account, String stream, String fields) {
+        stream(account, stream).reported = SampleOf.json(fields);
     }
 
     /** Creates the MQTT streams, with the session `press` and a retained message on `state`. */
@@ -84,9 +101,19 @@ public class TestingBroker implements Broker, Messaging {
 
     @Override
     public synchronized Reply request(String account, String subject, Map<String, String> headers, byte[] payload) {
-        if (subject.startsWith("$JS.API.")) {
-            return request(account, subject, payload);
-        }
+        return Optional.ofNullable(prepared.get(account))
+                .flatMap(answers -> answers.take(subject, headers, payload))
+                .orElseGet(() -> subject.startsWith("$JS.")
+                        ? call(account, subject, payload)
+                        : keep(account, subject, headers, payload));
+    }
+
+    @Override
+    public Reply request(String account, String subject, byte[] payload) {
+        return request(account, subject, Map.of(), payload);
+    }
+
+    private Reply keep(String account, String subject, Map<String, String> headers, byte[] payload) {
         ObjectNode ack = json.createObjectNode();
         Stream stream = streams(account).values().stream()
                 .filter(one -> keeps(one, subject))
@@ -124,12 +151,11 @@ public class TestingBroker implements Broker, Messaging {
         return new Reply(Map.of(), ack.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    @Override
-    public synchronized Reply request(String account, String subject, byte[] payload) {
+    private Reply call(String account, String subject, byte[] payload) {
         if (unreachable.contains(account)) {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "The broker cannot be reached.");
         }
-        String[] parts = subject.substring("$JS.API.".length()).split("\\.");
+        String[] parts = subject.split("API\\.", 2)[1].split("\\.");
         ObjectNode body = parse(payload);
         ObjectNode answer = json.createObjectNode();
         try {
@@ -151,17 +177,25 @@ public class TestingBroker implements Broker, Messaging {
     }
 
     @Override
-    public void publish(String account, Outgoing message) {}
+    public void publish(String account, Outgoing message) {
+        answers(account).note(message);
+    }
 
     @Override
     public Optional<JsonNode> store(String account, Outgoing message) {
-        return Optional.of(parse(
-                request(account, message.subject(), Map.of(), message.payload()).data()));
+        Reply ack = request(account, message.subject(), TestingAnswers.headers(message), message.payload());
+        return Optional.of(parse(ack.data()))
+                .filter(answer -> !answer.isEmpty())
+                .map(JsonNode.class::cast);
     }
 
     @Override
     public Answer request(String account, Outgoing message, Duration timeout) {
-        return new Answer.NoResponders(Duration.ZERO);
+        return answers(account)
+                .take(message.subject(), TestingAnswers.headers(message), message.payload())
+                .map(reply -> new RawMessage(0, Instant.EPOCH, "_INBOX.reply", new byte[0], reply.data()))
+                .<Answer>map(reply -> new Answer.Replied(Duration.ZERO, reply))
+                .orElse(new Answer.NoResponders(Duration.ZERO));
     }
 
     @Override
@@ -464,7 +498,7 @@ public class TestingBroker implements Broker, Messaging {
         state.put("last_seq", stream.last);
         state.put("last_ts", stream.last == 0 ? "0001-01-01T00:00:00Z" : EPOCH);
         state.put("consumer_count", stream.consumers.size());
-        return info;
+        return ConfigCodec.merge(info, stream.reported);
     }
 
     private void list(ObjectNode answer, String field, List<ObjectNode> rows) {

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,9 @@ class HttpAccountServiceTest {
             422 | {"code":"validation_failed","detail":"too long"} | VALIDATION_FAILED     | too long
             409 | {"code":"version_mismatch"}                      | OPERATION_IN_PROGRESS | (account-service: version_mismatch).
             409 | {"code":"nodes_outdated","detail":"node-b"}      | STATE_CONFLICT        | node-b
+            409 | {"code":"secret_already_delivered"}              | SECRET_ALREADY_DELIVERED | delivered).
+            409 | {"code":"account_suspended"}                     | ACCOUNT_SUSPENDED     | (account-service: account_suspended).
+            429 | {"code":"rate_limited"}                          | RATE_LIMITED          | (account-service: rate_limited).
             404 | ''                                               | DEPENDENCY_FAILED     | (account-service: 404).
             503 | {"code":"restoring"}                             | UNAVAILABLE           | restored from a backup.
             503 | {"code":"issuing_disabled"}                      | UNAVAILABLE           | issuing of credentials.
@@ -183,5 +187,55 @@ class HttpAccountServiceTest {
         assertThatThrownBy(() -> client(Duration.ofMillis(200)).getAccount(WHY, "a"))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasRootCauseInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void liftsOnlyARevocationThatExists() {
+        String listed =
+                "{\"revocations\":[{\"user_public_key\":\"U2\",\"revoked_at\":7,\"reason\":\"r\"},{\"user_public_key\":\"U1\",\"revoked_at\":8}]}";
+        List.of(listed, listed, listed, "{}").forEach(body -> replies.add(new Reply(200, body)));
+        AccountService client = client(PATIENCE);
+
+        assertThat(client.revocations(WHY, "a"))
+                .containsExactly(
+                        new AccountService.Revocation("U1", Instant.ofEpochSecond(8), "", null),
+                        new AccountService.Revocation("U2", Instant.ofEpochSecond(7), "r", null));
+        client.liftRevocation(WHY, "a", "U3");
+        client.liftRevocation(WHY, "a", "U2");
+
+        assertThat(requests).hasSize(4).endsWith("DELETE /internal/v1/accounts/a/revocations/U2");
+    }
+
+    @Test
+    void eachCallHasItsRouteAndArguments() {
+        IntStream.range(0, 9).forEach(_ -> replies.add(new Reply(200, "{\"token\":\"t\",\"jwt\":\"j\"}")));
+        AccountService client = client(PATIENCE);
+
+        assertThat(client.activate(
+                        WHY,
+                        "a",
+                        new AccountService.ActivationCommand("AKEY", "s", "stream", 3, Instant.ofEpochSecond(4))))
+                .isEqualTo("t");
+        assertThat(client.accountJwt(WHY, "a")).isEqualTo("j");
+        client.rotateGroup(WHY, "a", "g", 60);
+        client.revoke(WHY, "a", "U1", null, Instant.ofEpochSecond(5));
+        client.sentinel(WHY, "a");
+        client.deleteCallout(WHY, "a");
+        client.deleteAccount(WHY, "a");
+        client.clusters(WHY);
+        client.keptItems(WHY);
+
+        assertThat(requests)
+                .map(request -> request.replace("/internal/v1", "").replace('"', '\''))
+                .containsExactly(
+                        "POST /accounts/a/activations {'importer_public_key':'AKEY','subject':'s','type':'stream','not_before':3,'expires_at':4}",
+                        "GET /accounts/a",
+                        "POST /accounts/a/signing-key-groups/g/actions/rotate {'keep_previous_seconds':60}",
+                        "POST /accounts/a/revocations {'user_public_key':'U1','reason':'','before':5}",
+                        "GET /accounts/a/auth-callout",
+                        "DELETE /accounts/a/auth-callout",
+                        "DELETE /accounts/a",
+                        "GET /clusters",
+                        "GET /clusters/kept-items");
     }
 }

@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.testing.Refusals;
+import io.penstock.controlplane.testing.SampleOf;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigCodecTest {
     private final ObjectMapper json = new ObjectMapper();
@@ -54,6 +59,32 @@ class ConfigCodecTest {
         ObjectNode merged = ConfigCodec.merge(current, object("{\"a\":null,\"b\":{\"x\":null,\"z\":3}}"));
         assertThat(merged.toString()).isEqualTo("{\"b\":{\"y\":2,\"z\":3},\"of_tomorrow\":true}");
         assertThat(current.path("a").asInt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "description:1",
+                "max_msgs:1.5",
+                "max_msgs:-2",
+                "max_msgs:99999999999999999999",
+                "no_ack:'true'",
+                "metadata:[]",
+                "metadata:{a:1}",
+                "mirror:'A'",
+                "subjects:'a'",
+                "first_seq:1"
+            })
+    void aValueOfAnotherKindIsRefusedByItsField(String field) {
+        assertThat(Refusals.refusal(() -> Configs.STREAM.toBroker(SampleOf.json(field))))
+                .isEqualTo(field.substring(0, field.indexOf(':')));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000,", "1001, subjects"})
+    void aListHasAtMostAThousandEntries(int size, String refused) {
+        ObjectNode config = SampleOf.json("subjects:[" + "'a',".repeat(size - 1) + "'a']");
+        assertThat(Refusals.refusal(() -> Configs.STREAM.toBroker(config))).isEqualTo(refused);
     }
 
     private ObjectNode object(String text) {

@@ -10,11 +10,8 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
-import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.RealBrokerResource;
-import io.penstock.controlplane.testing.TestingAccountService;
-import io.penstock.support.tls.OutgoingTls;
 import io.penstock.testkit.ServerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -74,7 +70,7 @@ class NatsBrokerTest {
     void connectionsAndThreadsStayBoundedAndCredentialsAreReused(@TempDir Path folder) throws Exception {
         try (ServerProcess node = ServerProcess.start(RealBrokerResource.executable(), folder, "")) {
             AtomicInteger issued = new AtomicInteger();
-            NatsBroker broker = broker(node.url(), Clock.systemUTC(), issued);
+            NatsBroker broker = NodeAccess.broker(node.url(), Clock.systemUTC(), issued);
             int accounts = 2 * ConnectionPool.MAX_CONNECTIONS;
             int threads = ManagementFactory.getThreadMXBean().getThreadCount();
             List<Connection> opened = new ArrayList<>();
@@ -108,8 +104,8 @@ class NatsBrokerTest {
     void theFirstMessageOfAConnectionIsCheckedAgainstTheAccountsLimit() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             Thread.startVirtualThread(() -> announceTheLimitLate(node));
-            NatsBroker broker =
-                    broker("nats://127.0.0.1:" + node.getLocalPort(), Clock.systemUTC(), new AtomicInteger());
+            NatsBroker broker = NodeAccess.broker(
+                    "nats://127.0.0.1:" + node.getLocalPort(), Clock.systemUTC(), new AtomicInteger());
             Messaging messaging = new NatsMessaging(broker, new ObjectMapper(), Clock.systemUTC());
             Messaging.Outgoing large = new Messaging.Outgoing("a", Map.of("Unit", List.of("bar")), new byte[1024]);
             try {
@@ -152,32 +148,6 @@ class NatsBrokerTest {
 
     /** Its clock is so far ahead that every credential is near its end. */
     private static NatsBroker renewingAtEachCall(String url) {
-        return broker(url, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10)), new AtomicInteger());
-    }
-
-    @SuppressWarnings("UnnecessaryAssignment") // No container injects here: it would give this clock to everybody.
-    private static NatsBroker broker(String url, Clock clock, AtomicInteger issued) {
-        NatsBroker broker = new NatsBroker(
-                new TestingAccountService(),
-                new Ids(Clock.systemUTC()),
-                clock,
-                account -> List.of(url),
-                OutgoingTls.of(Optional.empty()),
-                new TestingFirstSync(issued));
-        // A node without accounts has no management connections.
-        broker.inboxPrefix = "_INBOX.";
-        return broker;
-    }
-
-    /** Counts credentials, because the broker asks it before each. */
-    private record TestingFirstSync(AtomicInteger issued) implements FirstSync {
-        @Override
-        public boolean await(String accountId) {
-            issued.incrementAndGet();
-            return true;
-        }
-
-        @Override
-        public void awaitGroup(String accountId, String groupId) {}
+        return NodeAccess.broker(url, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10)), new AtomicInteger());
     }
 }

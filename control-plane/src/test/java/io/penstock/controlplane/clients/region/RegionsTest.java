@@ -65,4 +65,10 @@ class RegionsTest {
         assertThatThrownBy(() -> health.requireUp(regions.home(null), "Wait."))
                 .hasMessage("Region east cannot be reached. Wait.");
     }
+
+    @Test
+    void anMqttAddressNeedsItsScheme() {
+        assertThatThrownBy(() -> new Regions(key -> key.endsWith("urls") ? List.of("nats://e:1883") : List.of()))
+                .hasMessageContaining("must be mqtt://HOST:PORT");
+    }
 }

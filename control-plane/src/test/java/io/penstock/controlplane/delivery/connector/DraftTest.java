@@ -179,6 +179,36 @@ class DraftTest {
         assertRefused("key", () -> PemText.privateKey("key", CERTIFICATE));
     }
 
+    @Test
+    void aClientCertificateTakesOneKeyAndNoKeyComesWithoutIt() {
+        String key = CERTIFICATE.replace("CERTIFICATE", "PRIVATE KEY");
+        ObjectNode form = json(KAFKA);
+        form.withObjectProperty("secrets").put("tls_key", key);
+        assertRefused("secrets.tls_key", () -> Draft.of(null, form));
+
+        form.putObject("tls").put("certificate", CERTIFICATE);
+        assertThat(Draft.of(null, form).unsealed().definition().tls().certificate())
+                .isEqualTo(CERTIFICATE);
+        form.withObjectProperty("secrets").put("tls_key", key + key);
+        assertRefused("secrets.tls_key", () -> Draft.of(null, form));
+        assertRefused("ca", () -> PemText.certificates("ca", CERTIFICATE.replace("MIIB", "AAAA")));
+    }
+
+    @Test
+    void anOutboundRabbitMqConnectorHasAnExchangeAndNoQueue() {
+        String form = "{name: 'n', type: 'rabbitmq_out', stream: 'S', secrets: {password: 'hush'},"
+                + " rabbitmq: {hosts: ['a.test'], username: 'app', exchange: 'e', routing_key: 'k'%s}}";
+
+        assertThat(Draft.of(null, json(form.formatted("")))
+                        .unsealed()
+                        .definition()
+                        .rabbitmq())
+                .extracting(Definition.RabbitMq::exchange, Definition.RabbitMq::routingKey)
+                .containsExactly("e", "k");
+        assertRefused("rabbitmq.queue", () -> Draft.of(null, json(form.formatted(", queue: 'q'"))));
+        assertRefused("rabbitmq.deduplicate", () -> Draft.of(null, json(form.formatted(", deduplicate: true"))));
+    }
+
     private static void assertRefused(String field, Runnable call) {
         assertThatThrownBy(call::run).isInstanceOfSatisfying(ProblemException.class, problem -> {
             assertThat(problem.invalidParameters().getFirst().field()).isEqualTo(field);
