@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.5.1-SNAPSHOT</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>penstock-packager</artifactId>
