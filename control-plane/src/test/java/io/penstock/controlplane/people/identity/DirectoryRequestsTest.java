@@ -21,7 +21,7 @@ import org.keycloak.admin.client.Keycloak;
 
 @QuarkusTest
 @TestProfile(QuickProfile.class)
-class KeycloakDirectoryTest {
+class DirectoryRequestsTest {
     private static final String UPDATE = "PUT /users/u1";
     private static final String SIGN_IN = "POST /protocol/openid-connect/token";
     private static final String SIGN_OUT = "POST /protocol/openid-connect/logout";

@@ -17,7 +17,7 @@ import org.keycloak.admin.client.Keycloak;
 
 @QuarkusTest
 @TestProfile(QuickProfile.class)
-class KeycloakBrokerTest {
+class IdentityBrokerRequestsTest {
     private static final Provider PROVIDER = new Provider(
             "https://idp.test", "https://idp.test/auth", "https://idp.test/token", "https://idp.test/keys", true);
     private static final String ALL = "/identity-provider/instances";
