@@ -37,7 +37,7 @@ class MixedReleasesTest {
     void thePreviousReleaseServesAndRestartsOnTheMigratedDatabases() throws Exception {
         String previous = System.getProperty("penstock.previous");
         assertThat(previous).as("-Dpenstock.previous").isNotNull();
-        tenant = TestingStack.unpackRelease(TestingStack.LAST_RELEASE, folder);
+        tenant = TestingStack.unpackRelease(TestingStack.PREVIOUS_RELEASE, folder);
         try (TestingStack running = new TestingStack(folder)) {
             Stack stack = running.stack;
             Stack old = new Stack(Path.of(previous), stack.home(), stack.ports(), stack.secrets());
