@@ -107,3 +107,7 @@ it.each<[Partial<BucketForm>, string]>([
 ])('says what form %# means', (typed, words) => {
   expect(bucketSentence(form(typed))).toContain(words);
 });
+
+it('gives no command that would split a metadata key', () => {
+  expect(command({ metadata: 'team:name=x' })).toMatch(/^# The CLI cannot set a metadata key/);
+});

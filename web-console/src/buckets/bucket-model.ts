@@ -1,5 +1,5 @@
 import type { KvBucket, KvBucketCreate, ObjectBucket, ObjectBucketCreate, Project } from '../api/types';
-import { metadataFlags, originsBeyondFlags, singleReplica } from '../lib/code-tabs';
+import { metadataBeyondFlags, metadataFlags, originsBeyondFlags, singleReplica } from '../lib/code-tabs';
 import { durationWords, type FormUnit, toDuration } from '../lib/duration';
 import { bytes } from '../lib/format';
 import { pairsFrom, pairsProblem, pairsText } from '../lib/pairs';
@@ -151,6 +151,7 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
 export function bucketCommand(form: BucketForm, minReplicas: number): string {
   const { mirror, sources = [] } = toOrigins(form);
   if (originsBeyondFlags({ mirror, sources })) return '# The CLI has no flags for the start, the filters or the account of an origin; send the JSON with curl.';
+  if (metadataBeyondFlags(pairsFrom(form.metadata))) return '# The CLI cannot set a metadata key with a colon; send the JSON with curl.';
   const read = bucketReadings(form);
   const size = valueOf(read.maxBytes);
   const ttl = valueOf(read.ttl);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { makeConsumer, makeStream } from '../../testing/seed';
+import { makeConsumer } from '../../testing/seed';
 import type { ConsumerCreate, ConsumerPatch, StreamCreate, StreamPatch } from '../api/types';
 import {
   consumerAddCommand,
@@ -70,6 +70,13 @@ describe('nats stream add', () => {
     expect(beyond(streamAddCommand({ ...stream, ...config }), plain)).toBe(flags);
   });
 
+  it.each<Partial<StreamCreate>>([{ subjects: ['a,b'] }, { metadata: { 'team:name': 'x' } }])(
+    'asks the broker itself for what the CLI would split: %j',
+    (config) => {
+      expect(request(streamAddCommand({ ...stream, ...config }))).toMatchObject(config);
+    },
+  );
+
   it('gives the broker no field that only the API knows', () => {
     const mirror = { name: 'B', opt_start_seq: '7' };
     const command = streamAddCommand({
@@ -104,8 +111,7 @@ describe('nats consumer add', () => {
     [{ max_deliver: 2, max_ack_pending: 3, max_waiting: 4 }, '--max-deliver=2 --max-pending=3 --max-waiting=4'],
     [{ max_batch: 5, max_bytes: 6, max_expires: '7s' }, '--max-pull-batch=5 --max-pull-bytes=6 --max-pull-expire=7s'],
     [{ replay_policy: 'original', headers_only: true }, '--replay=original --headers-only'],
-    [{ sample_freq: '50%', inactive_threshold: '1m' }, '--sample=50 --inactive-threshold=1m'],
-    [{ priority_policy: 'overflow', priority_groups: ['g'] }, '--overflow-groups=g'],
+    [{ sample_freq: '50%', inactive_threshold: '1m' }, '--sample=50 --inactive-threshold=1m --ephemeral'],
     [{ priority_policy: 'prioritized', priority_groups: ['g'] }, '--prioritized-groups=g'],
     [
       { priority_policy: 'pinned_client', priority_groups: ['g'], priority_timeout: '2m' },
@@ -119,8 +125,12 @@ describe('nats consumer add', () => {
     expect(beyond(consumerAddCommand('A', { name: 'w', ...config }), plain)).toBe(flags);
   });
 
-  it('asks the broker itself for unlimited pending acks', () => {
-    expect(request(consumerAddCommand('A', { name: 'w', max_ack_pending: -1 })).config.max_ack_pending).toBe(-1);
+  it.each<Partial<ConsumerCreate>>([
+    { max_ack_pending: -1 },
+    { priority_policy: 'overflow', priority_groups: ['g'] },
+    { metadata: { 'team:name': 'x' } },
+  ])('asks the broker itself for %j', (config) => {
+    expect(request(consumerAddCommand('A', { name: 'w', ...config })).config).toMatchObject(config);
   });
 
   it('gives the broker no durable name for a consumer that ends when it is idle, and its own fields as metadata', () => {
@@ -144,7 +154,7 @@ describe('nats consumer add', () => {
 });
 
 describe('edits', () => {
-  const { stream } = makeStream('A#', ['a']);
+  const stream = { account_id: 'acct_1', name: 'A#' };
   const consumer = makeConsumer('A#', 'w?');
   const ofStream = (patch: StreamPatch) => streamEditTabs('acct_1', 'A#', '"v7"', patch, stream);
   const ofConsumer = (patch: ConsumerPatch) => consumerEditTabs('acct_1', consumer, patch, consumer);
@@ -189,7 +199,18 @@ describe('edits', () => {
     expect(ofConsumer(patch)[1]?.text).toMatch(new RegExp(`^# ${Object.keys(patch)[0]}: no flag.*--config=FILE$`, 's'));
   });
 
+  it('keeps acknowledgements off in a stream that has them off', () => {
+    const tabs = streamEditTabs('acct_1', 'A', '"v7"', { max_msgs: 7 }, { ...stream, no_ack: true });
+    expect(lines(tabs[1]?.text).join(' ')).toBe('nats stream edit A --max-msgs=7 --no-ack --force');
+  });
+
+  it('gives no command for a consumer that is not durable', () => {
+    const tabs = consumerEditTabs('acct_1', { ...consumer, durable_name: null }, { description: 'x' }, consumer);
+    expect(tabs[1]?.text).toBe('# The CLI edits only durable consumers; send the JSON with curl.');
+  });
+
   it('names the fields that the CLI cannot change', () => {
+    expect(ofStream({ subjects: ['a,b'] })[1]?.text).toMatch(/^# subjects: no flag.*--config=FILE$/s);
     expect(ofStream({ description: '' })[1]?.text).toMatch(/^# description: no flag.*--config=FILE$/s);
     expect(ofStream({ deletion_protection: true })[1]?.text).toMatch(
       /^# deletion_protection: no flag.*--config=FILE$/s,

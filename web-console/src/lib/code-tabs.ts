@@ -28,6 +28,12 @@ export function singleReplica(replicas: number | undefined, minReplicas: number)
   return replicas === 1 && minReplicas > 1 ? { 'penstock.single_replica': 'true' } : {};
 }
 
+/** The CLI ends a metadata key at its first colon or equals sign. */
+export const metadataBeyondFlags = (map: Record<string, string> | undefined): boolean => Object.keys(map ?? {}).some((key) => /[:=]/.test(key));
+
+/** The CLI splits a stream's subject at commas. */
+const subjectsBeyondFlags = (subjects: readonly string[] = []): boolean => subjects.some((subject) => subject.includes(','));
+
 export const metadataFlags = (map: Record<string, string> | undefined) => Object.entries(map ?? {}).map(([key, value]) => `--metadata=${shell(`${key}=${value}`)}`);
 
 function richFlags(config: StreamCreate): (string | null)[] {
@@ -64,7 +70,8 @@ function richFlags(config: StreamCreate): (string | null)[] {
 export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string {
   const metadata = { ...stream.metadata, ...archiveMetadata(stream), ...singleReplica(stream.num_replicas, minReplicas) };
   const config = Object.keys(metadata).length ? { ...stream, metadata } : stream;
-  if (originsBeyondFlags(config) || TITLED_STREAM_FIELDS.some(({ name }) => name in config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
+  const beyondFlags = originsBeyondFlags(config) || metadataBeyondFlags(metadata) || subjectsBeyondFlags(config.subjects);
+  if (beyondFlags || TITLED_STREAM_FIELDS.some(({ name }) => name in config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
   return natsCommand('stream add', [config.name || 'NAME'], [
     ...(config.subjects ?? []).map((subject) => `--subjects=${shell(subject)}`),
     config.description ? `--description=${shell(config.description)}` : null,
@@ -125,6 +132,10 @@ type EditFlag = (value: unknown) => string | null;
 const onlySets = (name: string): EditFlag => (value) => (!value || value === '0s' || value === -1 ? null : `--${name}=${shell(String(value))}`);
 
 const EDIT_FLAGS: Record<string, EditFlag> = {
+  subjects: (value) => {
+    const subjects = (value ?? []) as string[];
+    return subjectsBeyondFlags(subjects) ? null : subjects.map((subject) => `--subjects=${shell(subject)}`).join(FLAG_A_LINE) || null;
+  },
   description: onlySets('description'),
   max_age: (value) => `--max-age=${String(value)}`,
   max_bytes: (value) => `--max-bytes=${String(value)}`,
@@ -167,8 +178,7 @@ function editFlags(known: Record<string, EditFlag>, patch: object): { edits: str
   const rest: string[] = [];
   for (const [field, value] of Object.entries(patch)) {
     const flag = known[field]?.(value);
-    if (field === 'subjects' && (value as string[] | null)?.length) edits.push(...(value as string[]).map((subject) => `--subjects=${shell(subject)}`));
-    else if (flag) edits.push(flag);
+    if (flag) edits.push(flag);
     else rest.push(field);
   }
   return { edits, rest };
@@ -180,11 +190,14 @@ function editCommand(verb: string, names: string[], { edits, rest }: { edits: st
 }
 
 /** `after` is the stream as it will be: Terraform says what is, not what changes. */
-export function streamEditTabs(account: string, name: string, etag: string, patch: StreamPatch, after: object): CodeTab[] {
+export function streamEditTabs(account: string, name: string, etag: string, patch: StreamPatch, after: StreamCreate & { account_id: string }): CodeTab[] {
   const json = JSON.stringify(patch, null, 2);
+  const { edits, rest } = editFlags(EDIT_FLAGS, patch);
+  // The CLI turns acknowledgements on in every edit that lacks this flag.
+  if (edits.length && after.no_ack) edits.push('--no-ack');
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: editCommand('stream edit', [name], editFlags(EDIT_FLAGS, patch)) },
+    { name: 'nats CLI', language: 'shell', text: editCommand('stream edit', [name], { edits, rest }) },
     terraformTab('stream', after),
     {
       name: 'curl',
@@ -199,9 +212,12 @@ export function streamEditTabs(account: string, name: string, etag: string, patc
 
 export function consumerEditTabs(account: string, consumer: Consumer, patch: ConsumerPatch, after: object): CodeTab[] {
   const json = JSON.stringify(patch, null, 2);
+  const command = consumer.durable_name
+    ? editCommand('consumer edit', [consumer.stream_name, consumer.name], editFlags(CONSUMER_EDIT, withFilterList(patch)))
+    : '# The CLI edits only durable consumers; send the JSON with curl.';
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: editCommand('consumer edit', [consumer.stream_name, consumer.name], editFlags(CONSUMER_EDIT, withFilterList(patch))) },
+    { name: 'nats CLI', language: 'shell', text: command },
     terraformTab('consumer', after),
     {
       name: 'curl',
@@ -225,18 +241,27 @@ function deliverFlag(config: ConsumerCreate): string {
   }
 }
 
-/** The CLI has no flag for a list of waits or for unlimited pending acks, and its --deliver takes an age but no time. */
+/**
+ * The CLI has no flag for a list of waits or for unlimited pending acks, its --deliver takes an age but no time,
+ * and it does not send the groups of --overflow-groups.
+ */
 function consumerBeyondFlags(config: ConsumerCreate): boolean {
-  return Boolean(config.backoff?.length) || config.max_ack_pending === -1 || config.deliver_policy === 'by_start_time';
+  return (
+    Boolean(config.backoff?.length) ||
+    config.max_ack_pending === -1 ||
+    config.deliver_policy === 'by_start_time' ||
+    config.priority_policy === 'overflow' ||
+    metadataBeyondFlags(config.metadata)
+  );
 }
 
-const GROUP_FLAG = { overflow: 'overflow-groups', pinned_client: 'pinned-groups', prioritized: 'prioritized-groups', none: '' };
+const GROUP_FLAG = { overflow: '', pinned_client: 'pinned-groups', prioritized: 'prioritized-groups', none: '' };
 
 function consumerRichFlags(config: ConsumerCreate): (string | null)[] {
   const group = GROUP_FLAG[config.priority_policy ?? 'none'];
   return [
     config.sample_freq ? `--sample=${config.sample_freq.replace('%', '')}` : null,
-    config.inactive_threshold ? `--inactive-threshold=${config.inactive_threshold}` : null,
+    ...(config.inactive_threshold ? [`--inactive-threshold=${config.inactive_threshold}`, '--ephemeral'] : []),
     limit('max-waiting', config.max_waiting),
     limit('max-pull-batch', config.max_batch),
     limit('max-pull-bytes', config.max_bytes),

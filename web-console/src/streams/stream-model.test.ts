@@ -60,6 +60,9 @@ describe('the configuration of the form', () => {
     expect(config.subjects).toBeUndefined();
     expect(config.mirror).toEqual({ name: 'ORDERS' });
   });
+  it.each<Partial<StreamForm>>([{ mirror: EMPTY_SOURCE }, { sources: [EMPTY_SOURCE] }])('keeps the duplicate window of a stream with an origin: %#', (origin) => {
+    expect(briefConfig(form(origin)).duplicate_window).toBe('2m');
+  });
   it('leaves defaults out of the code people read', () => {
     expect(Object.keys(briefConfig(form({ allowDirect: false })))).toEqual(['name', 'subjects', 'retention', 'storage', 'num_replicas', 'discard']);
   });

@@ -102,6 +102,8 @@ export function toConfig(form: StreamForm): StreamCreate {
 export function briefConfig(form: StreamForm): StreamCreate {
   const whole = toConfig(form);
   const plain = toConfig({ ...EMPTY_STREAM, allowDirect: false });
+  // The broker gives a mirror, and some streams with sources, no duplicate window by default.
+  if (whole.mirror || whole.sources?.length) delete plain.duplicate_window;
   const brief: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(whole)) {
     const always = ['name', 'subjects', 'retention', 'storage', 'num_replicas', 'discard'].includes(field);
