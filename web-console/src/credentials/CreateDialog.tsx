@@ -3,6 +3,7 @@ import { api, body, newIdempotencyKey } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { CredentialResult, SigningKeyGroup, User } from '../api/types';
+import { useDenied } from '../frame/permissions';
 import type { FormUnit } from '../lib/duration';
 import { publicKeyProblem } from '../lib/nkey';
 import { userNameProblem } from '../lib/names';
@@ -54,6 +55,7 @@ function nameProblem(name: string, taken: readonly string[]): string | null {
 
 export function CreateDialog({ opened, onClose, account, groups, forUser, takenNames, onIssued }: Props) {
   const refresh = useRefresh();
+  const denied = useDenied('credentials:write');
   const [name, setName] = useState('');
   const [group, setGroup] = useState('');
   const [kind, setKind] = useState<keyof typeof HELP>('generated');
@@ -84,7 +86,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
 
   const create = async () => {
     setTouched({ name: true, key: true });
-    if (wrong || busy) return;
+    if (denied || wrong || busy) return;
     setBusy(true);
     setFailure(null);
     const request = {
@@ -142,7 +144,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
       lead={forUser ? 'Those issued before stay valid until they end or are revoked.' : 'A user with a key of its own. Give each client its own, so that one can be revoked without the others.'}
       foot={
         <>
-          <Button look="primary" blocked={busy ? 'The credential is being issued.' : null} onClick={create}>
+          <Button look="primary" blocked={busy ? 'The credential is being issued.' : denied} onClick={create}>
             {busy ? 'Creating credential' : 'Create credential'}
           </Button>
           <Button look="ghost" onClick={close}>

@@ -89,3 +89,9 @@ it('blocks issuing to a user and revoking it without the permission', async () =
     ['Revoke user', 'credentials:write'],
   ]);
 });
+
+it('blocks the dialog that a link opens without the permission', async () => {
+  const app = renderOrders('/credentials?create=true', {}, emptyState());
+  await fill('Name', 'worker');
+  await expectNeeds(app, [['Create credential', 'credentials:write']]);
+});
