@@ -53,7 +53,7 @@ class LauncherTest {
                 """;
 
         run(withThreeGib + "need_space $UP_MIB", 0);
-        assertThat(run(withThreeGib + "need_space $TEST_MIB", 1)).contains("needs 4.8 GiB");
+        assertThat(run(withThreeGib + "need_space $TEST_MIB", 1)).contains("needs 4.9 GiB");
         run(withThreeGib + "touch \"$STACK_JAR\"; need_space $TEST_MIB", 0);
     }
 
