@@ -38,6 +38,7 @@ final class TestingStack implements AutoCloseable {
     static final String FIRST_RELEASE = RELEASES.getFirst();
     /** The release that tests/deploy/upgrade.sh builds under the same name. */
     static final String PREVIOUS_RELEASE = "f74a985a";
+
     static final ObjectMapper JSON = new ObjectMapper();
     static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String NODE_OPTIONS = "PENSTOCK_JAVA_OPTS";
