@@ -24,7 +24,10 @@ public interface RaftEngine extends AutoCloseable {
     /** Groups that are on disk here, open or not. */
     List<String> stored();
 
-    /** Closes a group and forgets its log and vote. Its state is the state machine's to remove. */
+    /**
+     * Closes a group and forgets its log and vote. Its state is the state machine's to remove. The group may be opened
+     * again at once on the same loop.
+     */
     void remove(String group);
 
     /** Takes the vote from every stored replica until a leader adds it again. Their logs stay. */

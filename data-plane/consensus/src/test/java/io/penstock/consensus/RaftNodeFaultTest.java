@@ -423,6 +423,26 @@ class RaftNodeFaultTest {
     }
 
     @Test
+    void opensAGroupAgainInTheTurnOfTheLoopThatRemovedIt() {
+        rig.commit(1);
+        rig.untilAllHave(1);
+        // A new replica must not hear the old ones.
+        rig.nodes().forEach(name -> rig.node(name).engine.admit(peer -> false));
+        for (String name : rig.nodes()) {
+            rig.on(name, () -> {
+                rig.node(name).engine.remove("g");
+                rig.openAnew(name);
+            });
+        }
+        rig.nodes().forEach(name -> rig.node(name).engine.admit(peer -> true));
+        rig.commit(2);
+        rig.untilAllHave(2);
+        for (String node : rig.nodes()) {
+            assertThat(rig.numbers(node)).containsExactly(2L);
+        }
+    }
+
+    @Test
     void erasesARemovedLogOnlyAfterItsEngineStopsOrAtTheNextStart() {
         rig.commit(1);
         rig.untilAllHave(1);

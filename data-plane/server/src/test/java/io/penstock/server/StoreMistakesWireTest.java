@@ -3,6 +3,8 @@ package io.penstock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.storage.disk.FileDisk;
 import io.penstock.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -297,6 +299,25 @@ class StoreMistakesWireTest {
 
     @Test
     @Order(8)
+    void givesAReplicaItsVoteBackThatStoppedBeforeItReportedItsLoss() throws Exception {
+        stop(1);
+        // The state of a replica that was opened empty after its files were set aside.
+        GroupTable table = new GroupTable(FileDisk.INSTANCE, store(1).resolve("raft"));
+        List<GroupTable.Row> rows =
+                table.rows().stream().filter(row -> row.name().startsWith("S-")).toList();
+        assertThat(rows).isNotEmpty();
+        rows.forEach(row -> table.update(row.waitingAbove(-1)));
+
+        nodes.start(1);
+
+        nodes.awaitReady();
+        nodes.awaitWhole(0, "THREE", 3);
+        assertThat(nodes.node(1).log()).contains("this replica rejoined");
+        assertServed("THREE", 51);
+    }
+
+    @Test
+    @Order(9)
     void recoversFromTheLastNodeAndKeepsAStreamThatItDidNotKnow() throws Exception {
         try (TestingClient client = nodes.connect(0, "a")) {
             create(client, "RECENT", "\"num_replicas\":3");

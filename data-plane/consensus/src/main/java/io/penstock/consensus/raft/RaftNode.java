@@ -209,6 +209,10 @@ public final class RaftNode implements RaftEngine {
             throw new IllegalArgumentException(
                     "the name of a group has 1 to 128 letters, digits, '_' and '-', not '" + group + "'");
         }
+        RaftLog previous = open.get(group);
+        if (previous != null && table.find(group) == null) {
+            previous.finishClose();
+        }
         synchronized (open) {
             if (closed || open.containsKey(group)) {
                 throw new IllegalStateException(

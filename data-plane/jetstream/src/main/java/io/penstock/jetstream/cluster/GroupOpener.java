@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.assignment.GroupAssignment;
+import io.penstock.jetstream.cluster.hosting.LocalGroup;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -48,6 +49,9 @@ public final class GroupOpener {
     /** Groups that were on the disk at the start and have not been opened since. */
     private final Set<String> unopened;
 
+    /** Groups whose replica may have lost its vote without a report, because of a restart or a failed open. */
+    private final Set<String> unchecked;
+
     private final Map<String, Loss> losses = new TreeMap<>();
 
     public GroupOpener(
@@ -66,6 +70,8 @@ public final class GroupOpener {
         this.groups = groups;
         this.rpc = rpc;
         this.everHosted = store.hosted();
+        this.unchecked = new HashSet<>(stored);
+        unchecked.addAll(everHosted);
         groups.onSetAside(this::reopen);
     }
 
@@ -91,6 +97,10 @@ public final class GroupOpener {
         boolean stored = known && unopened.remove(group.name());
         if (!stored && (!known || !group.target().contains(self))) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (stored && group.rejoining().contains(self)) {
+            // The rejoin that is under way may end before the first check, which would start another.
+            unchecked.remove(group.name());
         }
         boolean founds = group.founders().contains(self)
                 && node.joined() < group.created()
@@ -122,6 +132,7 @@ public final class GroupOpener {
 
     /** Opens an empty replica in the place of one that was set aside. */
     private void reopen(String name) {
+        unchecked.add(name);
         GroupEntry group = machine.state().group(name);
         if (group != null) {
             var _ = open(group);
@@ -137,6 +148,7 @@ public final class GroupOpener {
         if (metadata != null && metadata.waiting()) {
             rpc.tell(machine.leader(), new PeerRequest.Lost(MetaMachine.GROUP));
         }
+        unchecked.removeIf(this::checkVote);
         losses.keySet()
                 .removeIf(group ->
                         groups.get(group) == null || groups.get(group).log().role() == Role.LEADER);
@@ -144,5 +156,30 @@ public final class GroupOpener {
             losses.put(group, Loss.REPORTED);
             rpc.tell(machine.leader(), new PeerRequest.Lost(group));
         }
+    }
+
+    /**
+     * Records a loss for a replica that withholds its vote while its group lists it as a voter. Only a rejoin ends that.
+     *
+     * @return whether the group needs no further check
+     */
+    private boolean checkVote(String name) {
+        GroupEntry entry = machine.state().group(name);
+        LocalGroup replica = groups.get(name);
+        if (entry == null || replica == null) {
+            return entry != null && !entry.target().contains(self);
+        }
+        RaftGroup.LogState log = replica.log().logState();
+        if (log == null) {
+            return false;
+        }
+        if (!log.waiting() || losses.containsKey(name) || entry.rejoining().contains(self)) {
+            return true;
+        }
+        boolean voter = log.quorums().stream().anyMatch(voters -> voters.contains(self));
+        if (voter) {
+            losses.put(name, Loss.UNREPORTED);
+        }
+        return voter;
     }
 }

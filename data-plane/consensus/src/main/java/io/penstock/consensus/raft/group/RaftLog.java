@@ -61,6 +61,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     private long lastTimestamp;
     private int unsettled;
+    private boolean ended;
 
     /** Written by the loop. */
     private volatile Role role = Role.STOPPED;
@@ -582,7 +583,18 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         }
     }
 
+    /** Stops a closed group now, ahead of the events in its queue. Does nothing off the loop, where close waits. */
+    public void finishClose() {
+        if (closing && loop.inLoop()) {
+            stop();
+        }
+    }
+
     private void stop() {
+        if (ended) {
+            return;
+        }
+        ended = true;
         closing = true;
         if (machine != null && role != Role.STOPPED) {
             if (transfer.active()) {
