@@ -13,6 +13,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.storage.StorageException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupOpener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOpener.class);
+
+    /** Checks are a second apart. A replica that was just removed for a rejoin still lists itself as a voter. */
+    private static final int CHECKS_BEFORE_REPORT = 5;
 
     private enum Loss {
         /** Until we report this loss, a {@code rejoining} entry refers to an older one. */
@@ -49,10 +53,10 @@ public final class GroupOpener {
     /** Groups that were on the disk at the start and have not been opened since. */
     private final Set<String> unopened;
 
-    /** Groups whose replica may have lost its vote without a report, because of a restart or a failed open. */
-    private final Set<String> unchecked;
-
     private final Map<String, Loss> losses = new TreeMap<>();
+
+    /** For each replica that {@link #needsRejoin needs a rejoin}, how many checks in a row have found that. */
+    private Map<String, Integer> withoutVote = Map.of();
 
     public GroupOpener(
             String self,
@@ -70,8 +74,6 @@ public final class GroupOpener {
         this.groups = groups;
         this.rpc = rpc;
         this.everHosted = store.hosted();
-        this.unchecked = new HashSet<>(stored);
-        unchecked.addAll(everHosted);
         groups.onSetAside(this::reopen);
     }
 
@@ -97,10 +99,6 @@ public final class GroupOpener {
         boolean stored = known && unopened.remove(group.name());
         if (!stored && (!known || !group.target().contains(self))) {
             return CompletableFuture.completedFuture(null);
-        }
-        if (stored && group.rejoining().contains(self)) {
-            // The rejoin that is under way may end before the first check, which would start another.
-            unchecked.remove(group.name());
         }
         boolean founds = group.founders().contains(self)
                 && node.joined() < group.created()
@@ -132,7 +130,6 @@ public final class GroupOpener {
 
     /** Opens an empty replica in the place of one that was set aside. */
     private void reopen(String name) {
-        unchecked.add(name);
         GroupEntry group = machine.state().group(name);
         if (group != null) {
             var _ = open(group);
@@ -148,7 +145,6 @@ public final class GroupOpener {
         if (metadata != null && metadata.waiting()) {
             rpc.tell(machine.leader(), new PeerRequest.Lost(MetaMachine.GROUP));
         }
-        unchecked.removeIf(this::checkVote);
         losses.keySet()
                 .removeIf(group ->
                         groups.get(group) == null || groups.get(group).log().role() == Role.LEADER);
@@ -156,30 +152,37 @@ public final class GroupOpener {
             losses.put(group, Loss.REPORTED);
             rpc.tell(machine.leader(), new PeerRequest.Lost(group));
         }
+        reportForgottenLosses();
     }
 
-    /**
-     * Records a loss for a replica that withholds its vote while its group lists it as a voter. Only a rejoin ends that.
-     *
-     * @return whether the group needs no further check
-     */
-    private boolean checkVote(String name) {
-        GroupEntry entry = machine.state().group(name);
-        LocalGroup replica = groups.get(name);
-        if (entry == null || replica == null) {
-            return entry != null && !entry.target().contains(self);
+    /** Reports the losses that {@link #losses} lacks, because the process stopped or an open failed before their report. */
+    private void reportForgottenLosses() {
+        Map<String, Integer> found = new HashMap<>();
+        for (LocalGroup replica : groups.all()) {
+            if (!needsRejoin(replica)) {
+                continue;
+            }
+            int checks = withoutVote.getOrDefault(replica.name(), 0) + 1;
+            if (checks < CHECKS_BEFORE_REPORT) {
+                found.put(replica.name(), checks);
+            } else {
+                rpc.tell(machine.leader(), new PeerRequest.Lost(replica.name()));
+            }
         }
-        RaftGroup.LogState log = replica.log().logState();
-        if (log == null) {
+        withoutVote = found;
+    }
+
+    /** Whether a replica withholds its vote while its group lists it as a voter, and no rejoin is under way. */
+    private boolean needsRejoin(LocalGroup replica) {
+        GroupEntry entry = machine.state().group(replica.name());
+        if (entry == null || !entry.target().contains(self) || entry.rejoining().contains(self)) {
             return false;
         }
-        if (!log.waiting() || losses.containsKey(name) || entry.rejoining().contains(self)) {
-            return true;
-        }
-        boolean voter = log.quorums().stream().anyMatch(voters -> voters.contains(self));
-        if (voter) {
-            losses.put(name, Loss.UNREPORTED);
-        }
-        return voter;
+        // A replica that is catching up does not know the present voters yet.
+        RaftGroup.LogState log = replica.log().logState();
+        return log != null
+                && log.waiting()
+                && groups.caughtUp(replica.name())
+                && log.quorums().stream().anyMatch(voters -> voters.contains(self));
     }
 }

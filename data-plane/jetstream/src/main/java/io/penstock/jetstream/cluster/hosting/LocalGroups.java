@@ -135,6 +135,12 @@ public final class LocalGroups {
         return open.values().stream().map(Open::replica).toList();
     }
 
+    /** Whether the replica of a group is open here and has applied what its leader committed. */
+    public boolean caughtUp(String name) {
+        Open group = open.get(name);
+        return group != null && group.group().caughtUp();
+    }
+
     /** When a group's present leader was first heard of, nanoseconds since the epoch; 0 when there is none. */
     public long leaderSince(String name) {
         Open group = open.get(name);
