@@ -162,7 +162,32 @@ class RaftNodeFaultTest {
         rig.commit(1);
         String victim = other(rig.leader());
         rig.kill(victim);
-        for (long number = 2; number <= 4; number++) {
+        commitAndCompactUpTo(4);
+        rig.revive(victim);
+        rig.machine(victim).failInstallations(1);
+        rig.untilAllHave(4);
+        assertThat(rig.node(victim).engine.failures()).isPositive();
+        rig.commit(5);
+        rig.untilAllHave(5);
+    }
+
+    @Test
+    void takesItsRoleFromTheVotersOfASnapshot() {
+        rig.commit(1);
+        String wiped = other(rig.leader());
+        rig.kill(wiped);
+        rig.wipe(wiped);
+        commitAndCompactUpTo(4);
+
+        rig.revive(wiped);
+
+        rig.untilAllHave(4);
+        assertThat(rig.machine(wiped).installed).hasPositiveValue();
+        rig.until("the role of a voter", () -> rig.log(wiped).role() == ReplicatedLog.Role.FOLLOWER);
+    }
+
+    private void commitAndCompactUpTo(long last) {
+        for (long number = 2; number <= last; number++) {
             rig.commit(number);
             long seen = number;
             for (String node : rig.up()) {
@@ -171,12 +196,6 @@ class RaftNodeFaultTest {
                 rig.until("a checkpoint", () -> rig.machine(node).checkpointed() >= seen);
             }
         }
-        rig.revive(victim);
-        rig.machine(victim).failInstallations(1);
-        rig.untilAllHave(4);
-        assertThat(rig.node(victim).engine.failures()).isPositive();
-        rig.commit(5);
-        rig.untilAllHave(5);
     }
 
     @Test

@@ -202,7 +202,7 @@ final class ReplicaState {
     /** A copy is in force: what the mark says is true now. */
     void installed(SnapshotMeta meta) throws IOException {
         marks.save(meta);
-        members.put(meta.getLastIncludedIndex(), Members.of(meta));
+        members.installed(meta.getLastIncludedIndex(), Members.of(meta));
     }
 
     RaftGroup.Ballot ballot() {

@@ -45,6 +45,12 @@ public final class MemberLog {
         changed.run();
     }
 
+    /** Takes the members of a snapshot that ends at this index. */
+    public void installed(long index, Members members) {
+        put(index, members);
+        changed.run();
+    }
+
     public synchronized void put(long index, Members members) {
         byIndex.tailMap(index, true).clear();
         byIndex.put(index, members);
