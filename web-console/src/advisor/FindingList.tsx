@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import { asApiError } from '../api/error';
-import { fileStem } from '../credentials/creds';
+import { fileStem } from '../lib/shell';
 import { removalFigures } from '../lib/removal';
 import { saveFile } from '../lib/save-file';
 import { Button } from '../ui/Button';

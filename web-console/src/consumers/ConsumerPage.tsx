@@ -43,6 +43,7 @@ import { PauseDialog, resume } from './PauseDialog';
 import { PendingSection } from './PendingSection';
 import { PinsSection } from './PinsSection';
 import { StallNote } from './StallNote';
+import { WorkerSection } from './WorkerSection';
 import { MoveDialog } from './MoveDialog';
 import type { Move } from './move-search';
 import { ManagedFields } from '../streams/ManagedFields';
@@ -253,6 +254,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       </Section>
       <div className="columns">
         <div>
+          {owner || consumer.standby || consumer.type !== 'pull' ? null : <WorkerSection key={key} account={account} consumer={consumer} />}
           {consumer.ack_policy === 'none' ? null : <PendingSection consumer={consumer} />}
           <Section title="Now" aside="rates are measured while this page is open">
             <table>

@@ -1,8 +1,8 @@
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { ButtonLink } from '../ui/Button';
 import { PageHead } from '../ui/Page';
 import { Empty } from '../ui/states';
 import { ConsumerList } from './ConsumerList';
+import { CreateConsumer } from './CreateConsumer';
 
 export function ConsumersPage() {
   const { account } = useParams({ from: '/accounts/$account/consumers' });
@@ -14,6 +14,7 @@ export function ConsumersPage() {
         tab="Consumers"
         title="Consumers"
         facts={<span>Lag counts the messages not yet acknowledged. Time lag is the age of the oldest.</span>}
+        actions={<CreateConsumer account={account} />}
       />
       <ConsumerList
         key={account}
@@ -24,12 +25,7 @@ export function ConsumersPage() {
         }
         empty={
           <Empty title="No consumer yet">
-            <p className="ink2">
-              A consumer remembers how far a group of clients has read a stream. Create one on the page of its stream.
-            </p>
-            <ButtonLink look="primary" to="/accounts/$account/streams" params={{ account }}>
-              Choose a stream
-            </ButtonLink>
+            <p className="ink2">A consumer remembers how far a group of clients has read a stream.</p>
           </Empty>
         }
       />

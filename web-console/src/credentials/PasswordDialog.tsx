@@ -3,7 +3,7 @@ import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { SecretDialog } from '../ui/SecretDialog';
 import type { Issued } from './CreateDialog';
-import { fileStem } from './creds';
+import { fileStem } from '../lib/shell';
 
 interface Props {
   issued: Issued;

@@ -3,7 +3,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useConnectInfo, useUserIssuances } from '../api/queries';
 import type { SigningKeyGroup } from '../api/types';
-import { fileStem, hiddenCreds, joinCommand, shownCreds } from './creds';
+import { hiddenCreds, joinCommand, shownCreds } from './creds';
 import { dateTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useNow } from '../lib/use-now';
@@ -13,7 +13,7 @@ import { Command, CopyButton } from '../ui/Copy';
 import { Dialog } from '../ui/Dialog';
 import { Note } from '../ui/states';
 import type { Issued } from './CreateDialog';
-import { contextCommand } from '../onboarding/snippets';
+import { contextCommand, fileStem } from '../lib/shell';
 import { SubjectRights } from './SubjectRights';
 
 function download(name: string, text: string): void {

@@ -24,11 +24,6 @@ export function shownCreds(file: string): CredsLine[] {
     .map((text) => ({ text, fence: text.startsWith('---') }));
 }
 
-/** The name of a user's credential file without its ending; a shell needs no quotes for it. */
-export function fileStem(user: string): string {
-  return user.replace(/[^A-Za-z0-9_.-]+/g, '-');
-}
-
 /** Joins a JWT with a seed that never left its machine into the file that every client reads. */
 export function joinCommand(jwtFile: string, seedFile: string, credsFile: string): string {
   const format =

@@ -24,14 +24,38 @@ writeFileSync('alice.creds', fmtCreds(jwt, user), { mode: 0o600 });
 `;
 
 const go = (account: string, unscoped: boolean) => `// go get github.com/nats-io/jwt/v2 github.com/nats-io/nkeys
-func sign(signer nkeys.KeyPair, userKey string) (string, error) {
-	claims := jwt.NewUserClaims(userKey)
+package main
+
+import (
+	"bytes"
+	"log"
+	"os"
+	"time"
+
+	"github.com/nats-io/jwt/v2"
+	"github.com/nats-io/nkeys"
+)
+
+func main() {
+	signer := must(nkeys.FromSeed(bytes.TrimSpace(must(os.ReadFile("signing.nk")))))
+	user := must(nkeys.CreateUser())
+	claims := jwt.NewUserClaims(must(user.PublicKey()))
 	claims.Name = "alice"
 	claims.IssuerAccount = "${account}"
 	claims.Expires = time.Now().Add(time.Hour).Unix()
 	${unscoped ? 'claims.Pub.Allow.Add("users.alice.>")' : 'claims.SetScoped(true)'}
 	${unscoped ? 'claims.Sub.Allow.Add("users.alice.>")' : 'claims.Tags.Add("id:alice")'}
-	return claims.Encode(signer)
+	creds := must(jwt.FormatUserConfig(must(claims.Encode(signer)), must(user.Seed())))
+	if err := os.WriteFile("alice.creds", creds, 0o600); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
 }
 `;
 

@@ -12,6 +12,9 @@ const LANGUAGES: Record<string, CodeLanguage> = {
   shell: 'shell',
   json: 'json',
   java: 'java',
+  javascript: 'javascript',
+  go: 'go',
+  python: 'python',
   hcl: 'hcl',
   terraform: 'hcl',
 };

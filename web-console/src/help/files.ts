@@ -9,7 +9,7 @@ export const texts = byPath(
     [
       '../../../docs/guide/*.md',
       '../../../docs/reference/*.md',
-      '../../../docs/examples/README.md',
+      '../../../docs/examples/*.md',
       '../../../terraform/docs/**/*.md',
     ],
     { query: '?raw', import: 'default', eager: true },

@@ -4,7 +4,8 @@ import { expect, it } from 'vitest';
 import { render } from '../terraform/render';
 import { consumerAddCommand, streamAddCommand } from './code-tabs';
 import { nameToSegment, segmentToName } from '../routes/route-names';
-import { contextCommand, snippet } from '../onboarding/snippets';
+import { snippet } from '../client-code/snippets';
+import { contextCommand } from './shell';
 
 /** The arguments that a real shell makes of a command. */
 function argumentsOf(command: string): string[] {
@@ -25,12 +26,20 @@ it.each(['-x', '@file'])('puts the name %s after the end of the flags', (name) =
   expect(argumentsOf(streamAddCommand({ name })).slice(-3)).toEqual(['--defaults', '--', name]);
 });
 
+const LOGIN = { url: 'nats://h', creds: 'a.creds', user: 'a' };
+
 it('keeps a name inside the string literals of a snippet', () => {
-  const input = { url: 'nats://h', creds: 'a.creds', user: 'a', stream: `it's"x`, consumer: 'w', subject: 'a' };
-  expect(snippet('JavaScript', 'consume', input).text).toContain(String.raw`'it\'s\"x'`);
+  const task = { heading: 'Consume', stream: `it's"x`, consumer: 'w', create: false } as const;
+  expect(snippet('JavaScript', task, LOGIN).texts[0]).toContain(String.raw`'it\'s\"x'`);
   for (const language of ['Java', 'Go', 'Python'] as const) {
-    expect(snippet(language, 'consume', input).text).toContain(String.raw`"it's\"x"`);
+    expect(snippet(language, task, LOGIN).texts[0]).toContain(String.raw`"it's\"x"`);
   }
+});
+
+it.each([...NAMES, '-x', '@file', 'worker'])('hands the stream %s to the CLI in a snippet as it is', (stream) => {
+  const [text = ''] = snippet('CLI', { heading: 'Consume', stream, consumer: 'ORDERS', create: false }, LOGIN).texts;
+  const guard = /^[-@]/.test(stream) ? ['--'] : [];
+  expect(argumentsOf(text.split('\n')[1] ?? '')).toEqual(['consumer', 'next', '--ack', ...guard, stream, 'ORDERS']);
 });
 
 it('saves a context with the absolute path of the credential', () => {

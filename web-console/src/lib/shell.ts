@@ -22,3 +22,14 @@ export function natsCommand(
 
 /** For `between`: one flag a line. */
 export const FLAG_A_LINE = ' \\\n  ';
+
+/** The name of a user's credential file without its ending; a shell needs no quotes for it. */
+export function fileStem(user: string): string {
+  return user.replace(/[^A-Za-z0-9_.-]+/g, '-');
+}
+
+/** Saves a context. The path is absolute, because the CLI stores it as given and uses it from any folder. */
+export function contextCommand({ url, creds, user }: { url: string; creds: string; user: string }): string {
+  const context = user.replace(/[^A-Za-z0-9_-]+/g, '-').replace(/^-+/, '') || 'penstock';
+  return `nats context save ${context} --server ${shell(url)} --creds "$PWD"/${shell(creds)} --select`;
+}

@@ -16,6 +16,15 @@ export function literalProblem(subject: string): string | null {
   return subjectProblem(subject) ?? (wild ? `${subject} has a wildcard; one whole subject is needed.` : null);
 }
 
+/** A subject that can be published on, made from a filter. */
+export function exampleSubject(filter: string | undefined): string {
+  if (!filter) return 'hello.world';
+  return filter
+    .split('.')
+    .map((token) => (token === '>' ? 'new' : token === '*' ? 'one' : token))
+    .join('.');
+}
+
 /** The subjects of a typed list. A semicolon is a legal character of a subject, so it gets a hint and separates nothing. */
 export function subjectsIn(text: string): string[] {
   return text.split(/[\s,]+/).filter(Boolean);

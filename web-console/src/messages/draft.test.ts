@@ -52,6 +52,9 @@ it('offers a command only where the CLI would send the same bytes', () => {
   expect(draftCommand(typed({ payload: 'x y', headers: 'A: 1\nA: 2' }), 'request')).toBe(
     "nats request a.b 'x y' --header=A:1 --header=A:2",
   );
+  expect(draftCommand(typed({ payload: 'x', headers: 'Note: two words; $HOME' }), 'pub')).toBe(
+    "nats pub a.b x --header='Note:two words; $HOME'",
+  );
   const others: Partial<Draft>[] = [
     { notation: 'Hex' },
     { payload: '{{Count}}' },

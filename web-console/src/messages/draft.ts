@@ -1,6 +1,6 @@
 import type { LiveMessage, MessageSend } from './api';
 import { payloadBytes, toBase64 } from '../lib/payload';
-import { natsCommand } from '../lib/shell';
+import { natsCommand, shell } from '../lib/shell';
 import { literalProblem } from '../lib/subject';
 import { type Reading, value, valueOf, wrong } from '../lib/typed/reading';
 
@@ -106,6 +106,6 @@ export function draftCommand(draft: Draft, verb: 'pub' | 'request'): string | nu
     return null;
   }
   const headers = Object.entries(valueOf(readHeaders(draft.headers)) ?? {});
-  const flags = headers.flatMap(([name, values]) => values.map((one) => `--header=${name}:${one}`));
+  const flags = headers.flatMap(([name, values]) => values.map((one) => `--header=${shell(`${name}:${one}`)}`));
   return natsCommand(verb, [draft.subject || 'SUBJECT', draft.payload], flags);
 }

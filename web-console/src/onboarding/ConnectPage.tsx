@@ -1,22 +1,23 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useParams } from '@tanstack/react-router';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { asApiError } from '../api/error';
-import { useClientUsers } from './client-users';
-import { useConnectInfo, useConsumers, useOnboarding, useStreams } from '../api/queries';
-import type { Onboarding } from '../api/types';
+import { useClientUsers } from '../client-code/client-users';
+import { consumersQuery, useConnectInfo, useLiveInterval, useOnboarding, useStreams } from '../api/queries';
+import type { Onboarding, Stream } from '../api/types';
+import { useQuery } from '../api/use-query';
 import { fromNow } from '../lib/format';
-import { type Act, contextCommand, exampleSubject, LANGUAGES, type Language, snippet, type SnippetInput } from './snippets';
+import { ClientCode } from '../client-code/ClientCode';
+import { firstConsumer, newConsumerName, type Offer, publishing, working } from '../client-code/tasks';
 import { useNow } from '../lib/use-now';
 import { ButtonLink } from '../ui/Button';
-import { Code, TabList } from '../ui/Code';
-import { Command, CopyButton } from '../ui/Copy';
-import { ErrorPanel } from '../ui/ErrorPanel';
+import { Command } from '../ui/Copy';
+import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
 import { Field, Views } from '../ui/Field';
 import { PageHead, Section } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
-import { fileStem } from '../credentials/creds';
+import { exampleSubject } from '../lib/subject';
 import { keepsBucket } from '../lib/stream-words';
 
 /** Turns by itself once a client of the account connects, publishes, keeps. */
@@ -49,13 +50,13 @@ function FirstConnection({ state }: { state: Onboarding | undefined }) {
   );
 }
 
-function Select({ label, value, options, none, onChange }: { label: string; value: string; options: readonly string[]; none: string; onChange: (value: string) => void }) {
+function Select({ label, value, options, none, onChange }: { label: string; value: string; options: readonly string[]; none: string | null; onChange: (value: string) => void }) {
   return (
     <Field label={label}>
       {(id) => (
         <span className="input mono">
           <select id={id} value={value} onChange={(event) => onChange(event.target.value)}>
-            <option value="">{none}</option>
+            {none === null ? null : <option value="">{none}</option>}
             {options.map((option) => (
               <option key={option}>{option}</option>
             ))}
@@ -66,9 +67,26 @@ function Select({ label, value, options, none, onChange }: { label: string; valu
   );
 }
 
+const ACTS = ['Publish', 'Consume', 'Request', 'Key-value', 'Objects'] as const;
+type Act = (typeof ACTS)[number];
+
+/** The consumers of the chosen stream, and the code that reads it. `picked` is empty for a new consumer, and null before any choice. */
+function useReading(account: string, stream: Stream | undefined, picked: string | null) {
+  const { data, error } = useQuery({ ...consumersQuery(account, stream?.name ?? ''), enabled: stream !== undefined, refetchInterval: useLiveInterval() });
+  const consumers = data ?? [];
+  const fresh = stream && data ? newConsumerName(stream, data) : null;
+  const first = stream && firstConsumer(stream, consumers);
+  const existing = picked === '' && fresh ? undefined : (consumers.find(({ name }) => name === picked) ?? first);
+  let offer: Offer | null = null;
+  if (!stream) offer = { heading: 'Subscribe', subject: exampleSubject(undefined) };
+  else if (existing) offer = working(existing);
+  else if (fresh) offer = { heading: 'Consume', stream: stream.name, consumer: fresh, create: true };
+  const names = consumers.filter((entry) => entry.type === 'pull' || entry === existing).map(({ name }) => name);
+  return { offer, fresh, names, existing: existing?.name, error: data ? null : error };
+}
+
 export function ConnectPage() {
   const { account } = useParams({ from: '/accounts/$account/connect' });
-  const id = useId();
   const info = useConnectInfo(account);
   const active = useClientUsers(account);
   const streams = useStreams(account);
@@ -76,14 +94,15 @@ export function ConnectPage() {
   const [userName, setUserName] = useState<string | null>(null);
   const [streamName, setStreamName] = useState<string | null>(null);
   const [consumerName, setConsumerName] = useState<string | null>(null);
-  const [language, setLanguage] = useState<Language>('CLI');
   const [regionName, setRegionName] = useState<string | null>(null);
-  const [act, setAct] = useState<Act>('publish');
+  const [act, setAct] = useState<Act>('Publish');
 
   const user = userName ?? active[0]?.name ?? '';
   const streamList = (streams.data?.data ?? []).filter((entry) => !keepsBucket(entry) && !entry.superseded_by);
   const stream = streamName ?? '';
   const chosen = streamList.find((entry) => entry.name === stream);
+  const reading = useReading(account, chosen, consumerName);
+  const offer = act === 'Publish' ? publishing(chosen) : act === 'Consume' ? reading.offer : { heading: act };
 
   if (info.isPending) return <Loading what="the addresses of your account" rows={3} />;
   if (!info.data) return <ErrorPanel page what="The addresses could not be read" error={asApiError(info.error)} onRetry={() => void info.refetch()} />;
@@ -116,29 +135,20 @@ export function ConnectPage() {
           <div className="triple">
             <Select label="As user" value={user} none="no user yet" options={active.map((entry) => entry.name)} onChange={setUserName} />
             <Select label="Stream" value={stream} none="none: plain messages" options={streamList.map((entry) => entry.name)} onChange={(value) => { setStreamName(value); setConsumerName(null); }} />
-            <ConsumerSelect account={account} stream={stream} value={consumerName ?? ''} onChange={setConsumerName} />
+            {chosen ? <Select label="Consumer" value={reading.existing ?? ''} none={reading.fresh && `a new one: ${reading.fresh}`} options={reading.names} onChange={setConsumerName} /> : <NoConsumer />}
           </div>
-          {act === 'consume' && chosen && (consumerName || chosen.retention !== 'limits') ? (
+          {offer?.heading === 'Consume' && chosen && (reading.existing || chosen.retention !== 'limits') ? (
             <p className="finding small ink2" role="status" style={{ marginTop: 10 }}>
               <StateMark state="watch" size={14} hidden="Warning" />
-              This takes real messages and acknowledges them: {consumerName ? `other clients of ${consumerName} will not get them` : `${chosen.name} may then remove them`}.
+              This takes real messages and acknowledges them: {reading.existing ? `other clients of ${reading.existing} will not get them` : `${chosen.name} may then remove them`}.
             </p>
           ) : null}
-          <TabList id={id} label="Language" names={LANGUAGES} chosen={language} onChoose={(name) => setLanguage(name as Language)} />
-          <SnippetPanel
-            id={id}
-            language={language}
-            act={act}
-            onAct={setAct}
-            input={{
-              url,
-              creds: `${fileStem(user || 'first-app')}.creds`,
-              user: (user || 'first-app').replace(/[^A-Za-z0-9_-]+/g, '-'),
-              stream: chosen?.name ?? null,
-              consumer: chosen ? consumerName || null : null,
-              subject: exampleSubject(chosen?.subjects[0]),
-            }}
-          />
+          {reading.error ? <ErrorLine error={asApiError(reading.error)} /> : null}
+          <ClientCode url={url} user={user || undefined} offer={offer}>
+            <div className="line">
+              <Views label="What the code does" value={act} onChange={setAct} options={ACTS.map((value) => ({ value, label: value }))} />
+            </div>
+          </ClientCode>
         </div>
         <div>
           <Section title="First connection" first>
@@ -184,64 +194,14 @@ export function ConnectPage() {
   );
 }
 
-function ConsumerSelect({ account, stream, value, onChange }: { account: string; stream: string; value: string; onChange: (value: string) => void }) {
-  if (!stream) {
-    return (
-      <Field label="Consumer">
-        {(id) => (
-          <span className="input mono locked">
-            <input id={id} readOnly value="choose a stream first" />
-          </span>
-        )}
-      </Field>
-    );
-  }
-  return <ConsumersOf account={account} stream={stream} value={value} onChange={onChange} />;
-}
-
-function ConsumersOf({ account, stream, value, onChange }: { account: string; stream: string; value: string; onChange: (value: string) => void }) {
-  const consumers = useConsumers(account, stream);
-  return <Select label="Consumer" value={value} none="a new one: worker" options={(consumers.data ?? []).filter((entry) => entry.type === 'pull').map((entry) => entry.name)} onChange={onChange} />;
-}
-
-interface PanelProps {
-  id: string;
-  language: Language;
-  act: Act;
-  onAct: (act: Act) => void;
-  input: SnippetInput;
-}
-
-function SnippetPanel({ id, language, act, onAct, input }: PanelProps) {
-  const shown = snippet(language, act, input);
+function NoConsumer() {
   return (
-    <div role="tabpanel" id={`${id}-panel`} aria-labelledby={`${id}-${language}`}>
-      <div className="toolbar" style={{ margin: '10px 0' }}>
-        <Views
-          label="What the snippet does"
-          value={act}
-          onChange={onAct}
-          options={[
-            { value: 'publish', label: 'Publish' },
-            { value: 'consume', label: 'Consume' },
-            { value: 'request', label: 'Request' },
-            { value: 'kv', label: 'Key-value' },
-            { value: 'object', label: 'Objects' },
-          ]}
-        />
-        <span className="mono ink2 small from-desk cut">{shown.install}</span>
-        <span className="to-end">
-          <CopyButton text={shown.text} what="snippet">
-            Copy
-          </CopyButton>
+    <Field label="Consumer">
+      {(id) => (
+        <span className="input mono locked">
+          <input id={id} readOnly value="choose a stream first" />
         </span>
-      </div>
-      <Code text={shown.text} language={shown.language} label={`${language}, ${act}`} numbered={language !== 'CLI'} />
-      {language === 'CLI' ? null : (
-        <p className="tiny ink3" style={{ marginTop: 8 }}>
-          Put <span className="mono">{input.creds}</span> beside the program. To try without code: <span className="mono">{contextCommand(input).split(' ').slice(0, 3).join(' ')}</span> … is in the CLI tab.
-        </p>
       )}
-    </div>
+    </Field>
   );
 }

@@ -9,7 +9,7 @@ import { useTail } from '../api/use-tail';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
 import { natsCommand } from '../lib/shell';
-import { exampleSubject } from '../onboarding/snippets';
+import { exampleSubject } from '../lib/subject';
 import type { StreamSearch } from '../messages/search';
 import { Button } from '../ui/Button';
 import { Command } from '../ui/Copy';

@@ -33,7 +33,7 @@ import { SubjectList } from '../ui/SubjectChip';
 import { Loading, Note, Reconnecting } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { emptyDraft } from '../messages/draft';
-import { exampleSubject } from '../onboarding/snippets';
+import { exampleSubject } from '../lib/subject';
 import type { Publishing } from '../messages/PublishDialog';
 import { OriginsSection } from '../origins/OriginsSection';
 import { LostStream } from '../regions/LostStream';
