@@ -83,7 +83,7 @@ test('settings take a decimal comma and a percent sign', async ({ page, state, u
   await expect(dialog.getByLabel('Maximum message size', { exact: true })).toHaveValue('1');
   await dialog.getByLabel('Memory storage', { exact: true }).fill('1,5');
   await dialog.getByRole('button', { name: 'Change limits' }).click();
-  await expect(page.getByRole('row', { name: /Memory storage/ })).toContainText('1.39 GiB');
+  await expect(page.getByRole('row', { name: /Memory storage/ })).toContainText('1.5 GB');
   await expect(dialog).toBeHidden();
 
   await page.getByRole('button', { name: 'Add mapping' }).click();

@@ -69,7 +69,7 @@ it('prices a full stream with its replicas', async () => {
   await user.click(await screen.findByLabelText('Maximum size'));
   await user.paste('20 GB');
   await screen.findByText('$15.00');
-  expect(rowOf(screen.getByText("Reserves of the account's storage"))[1]).toBe('55.87 GiB18.62 GiB × 3 replicas');
+  expect(rowOf(screen.getByText("Reserves of the account's storage"))[1]).toBe('60 GB20 GB × 3 replicas');
   expect(screen.getByText(/^\$5\.00 if nothing else uses the 40 GB-month/)).toBeTruthy();
 });
 

@@ -10,7 +10,7 @@ import { useRefresh } from '../api/queries';
 import type { KvBucket, ObjectBucket } from '../api/types';
 import { bucketCommand, type BucketKind, fromBucket } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
-import { bytes, dateTime } from '../lib/format';
+import { bytes, bytesOf, dateTime } from '../lib/format';
 import { impactRows } from '../lib/impact-words';
 import { usePrefs } from '../lib/prefs';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -56,8 +56,7 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
           <>
             <span>{'history' in bucket ? (bucket.history > 1 ? `Last ${bucket.history} values of each key` : 'Newest value of each key') : 'Objects'}{parseDuration(bucket.ttl) ? ` for ${durationShort(bucket.ttl)}` : ''}</span>
             <span>
-              {bytes(bucket.bytes)}
-              {bucket.max_bytes > 0 ? ` of ${bytes(bucket.max_bytes)}` : ''}
+              {bucket.max_bytes > 0 ? bytesOf(bucket.bytes, bucket.max_bytes) : bytes(bucket.bytes)}
             </span>
             <span className="line">
               {bucket.storage === 'file' ? 'File' : 'Memory'} storage <QuorumMark replicas={bucket.num_replicas} cluster={bucket.cluster} />

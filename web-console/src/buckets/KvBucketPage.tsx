@@ -7,7 +7,7 @@ import { useKvBucket } from '../api/resources';
 import type { KvBucket, KvKey } from '../api/types';
 import type { Scan } from '../api/use-scan';
 import { useDenied } from '../frame/permissions';
-import { count } from '../lib/format';
+import { count, plural } from '../lib/format';
 import { natsCommand } from '../lib/shell';
 import { subjectProblem } from '../lib/subject';
 import { useDebounced } from '../lib/use-debounced';
@@ -170,7 +170,7 @@ function KeyList({ bucket, keys, wanted, chosen, active, go }: ListProps) {
             />
           ) : keys.ended && wanted ? (
             <NoMatch title="No key matches" filters={[{ name: 'key', value: wanted, onRemove: clear }]} onClear={clear}>
-              {bucket.values ? `The bucket holds ${count(bucket.values)} values.` : 'The bucket is empty.'}
+              {bucket.values ? `The bucket holds ${plural(bucket.values, 'value')}.` : 'The bucket is empty.'}
             </NoMatch>
           ) : null}
           <ScanFoot list={keys} noun="key">

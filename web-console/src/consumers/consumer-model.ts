@@ -1,7 +1,7 @@
 import type { UseFormReturnType } from '@mantine/form';
 import type { Consumer, ConsumerCreate } from '../api/types';
 import { durationWords, type FormUnit, toDuration } from '../lib/duration';
-import { count } from '../lib/format';
+import { count, plural } from '../lib/format';
 import { pairsFrom, pairsProblem, pairsText } from '../lib/pairs';
 import { currentClock } from '../lib/prefs';
 import { type Replicas, replicasOf } from '../lib/replicas';
@@ -302,11 +302,11 @@ export function consumerSentence(form: ConsumerForm): string {
   const wait = steps ? durationsWords(steps) : durationWords(valueOf(read.ackWait) ?? 0);
   const mostTries = valueOf(read.maxDeliver);
   const mostOut = valueOf(read.maxAckPending);
-  const tries = mostTries ? `, ${count(mostTries)} times at most` : '';
+  const tries = mostTries ? `, ${plural(mostTries, 'time')} at most` : '';
   const dead = keepsDeadLetters(form) ? (mostTries ? ' Then, or when it is terminated, it is kept as a dead letter.' : ' One that is terminated is kept as a dead letter.') : '';
   const token = valueOf(read.keyToken);
   const keyed = token ? ` Messages with the same token ${token} in their subject are handled one at a time, in order.` : '';
-  const out = mostOut ? ` At most ${count(mostOut)} messages are unacknowledged at once.` : '';
+  const out = mostOut ? ` At most ${plural(mostOut, 'message is', 'messages are')} unacknowledged at once.` : '';
   const hold = valueOf(read.hold);
   const again = hold ? `A message comes again when its worker disconnects or has held it for ${durationWords(hold)}` : `A message that is not acknowledged within ${wait} comes again`;
   const delays = valueOf(read.nakDelay);

@@ -1,6 +1,6 @@
 import type { Account } from '../api/types';
 import { jetStream } from './account-words';
-import { bytes, share } from './format';
+import { bytes, bytesOf, share } from './format';
 
 /** From here the advisor reports a limit. */
 export const NEAR_LIMIT_PERCENT = 90;
@@ -43,5 +43,5 @@ export function takenWords({ used, reserved }: Room): string {
 
 /** "1.61 GiB of 10 GiB left". */
 export function leftWords({ left, limit }: Room): string {
-  return left === null ? 'no limit' : `${bytes(left)} of ${bytes(limit)} left`;
+  return left === null ? 'no limit' : `${bytesOf(left, limit)} left`;
 }

@@ -20,7 +20,11 @@ describe('sizes', () => {
   it('uses binary units and rounds down', () => {
     const sizes = [0, 1023, 65_536, 1.5 * 2 ** 20, 10 * 2 ** 30, 10 * 2 ** 30 - 9e9, 2 ** 50];
     expect(sizes.map(bytes)).toEqual(['0 B', '1023 B', '64 KiB', '1.5 MiB', '10 GiB', '1.61 GiB', '1 PiB']);
-    expect(bytesOf(2 ** 30, 2e9)).toBe('1 GiB of 1.86 GiB');
+    expect([200_000_001, 50_000_001, 1023 * 2 ** 20].map(bytes)).toEqual(['190 MiB', '47.6 MiB', '1023 MiB']);
+  });
+  it('keeps the unit of a size that was typed in decimal units', () => {
+    expect([200e6, 1.15e9, 1e12].map(bytes)).toEqual(['200 MB', '1.15 GB', '1 TB']);
+    expect([bytesOf(199_999_999, 200e6), bytesOf(200e6, 2 ** 30)]).toEqual(['199 MB of 200 MB', '190 MiB of 1 GiB']);
   });
   it('knows no share of nothing', () => {
     expect(share(5, 0)).toBeNull();

@@ -38,23 +38,35 @@ export function fitCount(value: Count | bigint): string {
   return (typeof value === 'bigint' ? value : big(value)) < 1_000_000_000n ? count(value) : shortCount(value);
 }
 
-const BYTE_UNITS = ['EiB', 'PiB', 'TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [1024 ** (6 - i), unit] as const);
+const numberOf = (value: Count | bigint) => Number(typeof value === 'bigint' ? value : big(value));
 
-/** A size in binary units, rounded down as in the broker's refusals: 1.61 GiB. */
+/** True for a size that was typed in MB, GB or TB. */
+const isDecimal = (n: number) => n > 0 && n % 1e6 === 0 && n % 2 ** 20 !== 0 && Number(n.toPrecision(3)) === n;
+
+/** A size in the units of `whole`, decimal or binary, so that the two can be compared. */
+export function bytesBeside(value: Count | bigint, whole: Count | bigint): string {
+  const n = numberOf(value);
+  const [base, unit] = isDecimal(numberOf(whole)) ? [1000, 'B'] : [1024, 'iB'];
+  const power = [6, 5, 4, 3, 2, 1].find((one) => n >= base ** one);
+  if (!power) return `${n} B`;
+  const amount = n / base ** power;
+  const scale = amount >= 100 ? 1 : amount >= 10 ? 10 : 100;
+  return `${Math.floor((n * scale) / base ** power) / scale} ${'KMGTPE'.charAt(power - 1)}${unit}`;
+}
+
+/** Three digits in binary units, rounded down: 1.61 GiB, 190 MiB. A size that was typed in MB, GB or TB stays so. */
 export function bytes(value: Count | bigint): string {
-  const n = Number(typeof value === 'bigint' ? value : big(value));
-  const unit = BYTE_UNITS.find(([size]) => n >= size);
-  return unit ? `${Math.floor((n / unit[0]) * 100) / 100} ${unit[1]}` : `${n} B`;
+  return bytesBeside(value, value);
 }
 
 /** "9.5 GiB of 10 GiB". */
 export function bytesOf(used: Count | bigint, limit: Count | bigint): string {
-  return `${bytes(used)} of ${bytes(limit)}`;
+  return `${bytesBeside(used, limit)} of ${bytes(limit)}`;
 }
 
 /** Every byte, for the tooltip beside a rounded size. */
 export function exactBytes(value: Count | bigint): string {
-  return `${count(value)} bytes`;
+  return plural(value, 'byte');
 }
 
 /** Per second, and per minute below one in ten seconds. */
@@ -146,6 +158,6 @@ export function share(part: Count | bigint, whole: Count | bigint): number | nul
 }
 
 /** "1 stream", "2 streams". */
-export function plural(n: number | bigint, one: string, many = `${one}s`): string {
-  return `${count(typeof n === 'bigint' ? n : BigInt(n))} ${Number(n) === 1 ? one : many}`;
+export function plural(n: Count | bigint, one: string, many = `${one}s`): string {
+  return `${count(n)} ${Number(n) === 1 ? one : many}`;
 }

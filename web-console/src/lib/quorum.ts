@@ -1,5 +1,5 @@
 import type { ClusterInfo } from '../api/types';
-import { count } from './format';
+import { plural } from './format';
 
 export type MemberState = 'leader' | 'current' | 'behind' | 'lost';
 
@@ -77,7 +77,7 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
 /** Says how far a replica that is not current has got. */
 export function behindWords(replica: ReplicaView): string {
   if (replica.snapshotPercent !== undefined) return `${replica.name} is copying from the leader (${replica.snapshotPercent}%)`;
-  return `${replica.name} is ${count(replica.lag)} entries behind`;
+  return `${replica.name} is ${plural(replica.lag, 'entry', 'entries')} behind`;
 }
 
 function missing(size: number, known: readonly ReplicaView[]): number {

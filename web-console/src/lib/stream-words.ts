@@ -1,7 +1,7 @@
 import type { Stream } from '../api/types';
 import type { State } from '../ui/StateMark';
 import { durationShort, durationWords, parseDuration } from './duration';
-import { big, bytes, count } from './format';
+import { big, bytes, plural } from './format';
 import { subjectsOverlap } from './subject';
 
 /** True for the stream that keeps a KV or object bucket, which is listed with the buckets. */
@@ -32,7 +32,7 @@ export function keepsWords(stream: Stream): string {
   const bounds = [
     parseDuration(stream.max_age) ? durationShort(stream.max_age) : null,
     stream.max_bytes >= 0 ? bytes(stream.max_bytes) : null,
-    stream.max_msgs >= 0 ? `${count(stream.max_msgs)} messages` : null,
+    stream.max_msgs >= 0 ? plural(stream.max_msgs, 'message') : null,
   ].filter((bound) => bound !== null);
   const what =
     stream.retention === 'limits'

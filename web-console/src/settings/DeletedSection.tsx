@@ -2,7 +2,7 @@ import { api } from '../api/client';
 import { useRefresh } from '../api/queries';
 import { useDeletedStreams, useOperations } from '../api/resources';
 import type { Account, DeletedStream, Operation } from '../api/types';
-import { bytes, count, exactTime, fromNow } from '../lib/format';
+import { bytes, exactTime, fromNow, plural } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
@@ -58,7 +58,7 @@ export function DeletedSection({ account }: { account: Account }) {
                   <td className="resource">{bare(row)}</td>
                   <td className="ink2 from-desk">{KIND[row.kind]}</td>
                   <td className="num ink2 from-desk">
-                    {count(row.messages)} messages, {bytes(row.bytes)}
+                    {plural(row.messages, 'message')}, {bytes(row.bytes)}
                   </td>
                   <td className="num ink2 from-desk">
                     <Exact value={fromNow(row.deleted_at, now)} exact={exactTime(row.deleted_at, zone)} />

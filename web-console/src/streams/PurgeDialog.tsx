@@ -4,7 +4,7 @@ import { api } from '../api/client';
 import { asApiError } from '../api/error';
 import { useRefresh } from '../api/queries';
 import type { Stream } from '../api/types';
-import { bytes, count } from '../lib/format';
+import { bytes, count, plural } from '../lib/format';
 import { subjectProblem } from '../lib/subject';
 import { useDebounced } from '../lib/use-debounced';
 import { DangerDialog } from '../ui/DangerDialog';
@@ -63,7 +63,7 @@ export function PurgeDialog({ account, stream, opened, onClose }: Props) {
           body: subject ? { subject } : {},
         });
         await refresh('stream', 'streams', 'messages', 'subjects', 'consumers', 'account');
-        noteDone(data && 'purged' in data ? `Stream ${stream.name} purged: ${count(data.purged)} messages removed.` : `Stream ${stream.name} purged.`);
+        noteDone(data && 'purged' in data ? `Stream ${stream.name} purged: ${plural(data.purged, 'message')} removed.` : `Stream ${stream.name} purged.`);
       }}
     >
       <PlainField label="Only messages of" mono subject optional value={subject} onChange={setSubject} error={problem} placeholder={stream.subjects[0] ?? '>'} help="A subject or filter. Empty purges the whole stream." />

@@ -93,7 +93,7 @@ export function StreamsPage() {
                 {plural(first.sample.streams - first.counts.buckets, 'stream')},{' '}
                 {first.totals.without_leader
                   ? `${count(first.totals.without_leader)} without a leader`
-                  : `${shortCount(first.totals.messages)} messages, ${bytes(first.totals.bytes)} stored`}
+                  : `${shortCount(first.totals.messages)} ${Number(first.totals.messages) === 1 ? 'message' : 'messages'}, ${bytes(first.totals.bytes)} stored`}
               </span>
               <SampleWords sample={first.sample} />
             </>

@@ -1,7 +1,7 @@
 import type { Stream, StreamCreate, StreamPatch } from '../api/types';
 import { type Change, changesOf, toPatch as patchOf } from '../lib/changes';
 import { durationWords, toDuration } from '../lib/duration';
-import { bytes, count } from '../lib/format';
+import { bytes, plural } from '../lib/format';
 import { pairsFrom, pairsText } from '../lib/pairs';
 import { replicasOf } from '../lib/replicas';
 import { archivedWords } from '../lib/stream-words';
@@ -225,7 +225,7 @@ export function streamSentence(form: StreamForm): string {
   const bounds = [
     age ? durationWords(age) : null,
     size ? bytes(size) : null,
-    messages ? `${count(messages)} messages` : null,
+    messages ? plural(messages, 'message') : null,
   ].filter((bound) => bound !== null);
   const list = bounds.length > 1 ? `${bounds.slice(0, -1).join(', ')} or ${bounds[bounds.length - 1]}` : bounds[0];
   const least = bounds.length > 1 ? ', whichever is less' : '';

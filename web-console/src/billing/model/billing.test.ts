@@ -72,14 +72,9 @@ describe('limits', () => {
 
   it('keeps the unit that a size was given in', () => {
     const sizes = [15 * 2 ** 30, 2.5 * 2 ** 30, 384 * 2 ** 20, 200e9];
-    expect(sizes.map((size) => limitText('storage_bytes', size))).toEqual([
-      '15 GiB',
-      '2.5 GiB',
-      '384 MiB',
-      '186.26 GiB',
-    ]);
+    expect(sizes.map((size) => limitText('storage_bytes', size))).toEqual(['15 GiB', '2.5 GiB', '384 MiB', '200 GB']);
     const storage = limit({ name: 'storage_bytes', allowed: 300 * 2 ** 30, plan_allowed: 300 * 2 ** 30, used: 200e9 });
-    expect([limitText(storage.name, storage.used), leftText(storage)]).toEqual(['186.26 GiB', '113.73 GiB']);
+    expect([limitText(storage.name, storage.used), leftText(storage)]).toEqual(['200 GB', '113 GiB']);
   });
 });
 

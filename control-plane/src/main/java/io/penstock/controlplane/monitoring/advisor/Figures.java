@@ -20,11 +20,18 @@ public final class Figures {
         return count(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
-    /** Binary units, rounded down, as in the console and the broker's refusals. */
+    /** As in the console: three digits in binary units, rounded down. A size that was typed in MB, GB or TB stays so. */
     public static String bytes(long bytes) {
+        BigDecimal exact = BigDecimal.valueOf(bytes).stripTrailingZeros();
+        if (bytes % 1_000_000 == 0 && bytes % (1 << 20) != 0 && exact.precision() <= 3) {
+            int unit = (Long.toString(bytes).length() - 1) / 3;
+            return exact.movePointLeft(3 * unit).toPlainString() + " "
+                    + SIZES.get(unit).replace("i", "");
+        }
         int unit = (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10;
-        BigDecimal amount =
-                BigDecimal.valueOf(bytes).divide(BigDecimal.valueOf(1L << (10 * unit)), 2, RoundingMode.DOWN);
+        long whole = bytes >> (10 * unit);
+        int decimals = whole >= 100 ? 0 : whole >= 10 ? 1 : 2;
+        BigDecimal amount = exact.divide(BigDecimal.valueOf(1L << (10 * unit)), decimals, RoundingMode.DOWN);
         return amount.stripTrailingZeros().toPlainString() + " " + SIZES.get(unit);
     }
 

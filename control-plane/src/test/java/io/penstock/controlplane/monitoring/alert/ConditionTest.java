@@ -70,8 +70,7 @@ class ConditionTest {
                 .isEqualTo(RECOVERED);
         assertThat(state(full, STREAM, account(0, stream("state:{bytes:900000}", "")))
                         .toString())
-                .contains(
-                        "The size is above 80 % of the limit", "The size of stream S is 878.9 KiB, 90 % of the limit.");
+                .contains("The size is above 80 % of the limit", "The size of stream S is 878 KiB, 90 % of the limit.");
         assertThat(state(full, STREAM, account(0, stream("config:{max_bytes:-1}", ""))))
                 .isEqualTo(RECOVERED);
     }
@@ -129,7 +128,7 @@ class ConditionTest {
         assertThat(warning(
                         new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"),
                         sample))
-                .endsWith("the limit of 976.56 KiB.");
+                .endsWith("the limit of 1 MB.");
         assertThat(warning(
                         new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"),
                         sample))
