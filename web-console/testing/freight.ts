@@ -94,7 +94,7 @@ function orders(now: number): TestingStream {
   for (let i = 0; i < 60; i++) write(i, now - (60 - i) * 23_000);
   entry.perSecond = 4;
   at(entry, 'billing-worker', now, 45_360, {
-    health: { state: 'watch', reason: 'ack_window_full', message: 'All messages it may hold are unacknowledged' },
+    health: { state: 'watch', reason: 'ack_window_full', message: 'Delivery waits for acks' },
     ack_wait: '5m0s',
     max_deliver: 5,
     num_ack_pending: 1000,

@@ -19,12 +19,12 @@ test('why is this consumer stuck?', async ({ shop }) => {
     const message = await worker.next();
     if (taken < 2) await message?.ackAck();
   }
-  const verdict = 'All 3 messages it may hold are unacknowledged';
+  const verdict = 'Delivery waits for acks: 3 messages unacknowledged';
 
   const { page, answered } = await ask(shop);
   const look = page.getByRole('row').filter({ hasText: 'ORDERS / invoicing' }).filter({ hasText: verdict });
   await look.getByRole('link').click();
-  await expect(page.getByText('It may hold 3 unacknowledged messages, and it has 3.')).toBeVisible();
+  await expect(page.getByText(/^Client .* holds 3 unacknowledged messages, and the limit is 3\.$/)).toBeVisible();
   await expect(page.getByText(/^1,6\d\d matching messages, .* behind$/)).toBeVisible();
   await expect(page.locator('dt:text-is("Acks") + dd')).toHaveText('2');
   const pending = page.getByRole('table', { name: 'Pending messages of invoicing' });

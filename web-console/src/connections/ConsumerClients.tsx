@@ -16,11 +16,19 @@ interface Props {
   deliverSubject?: string | null | undefined;
 }
 
+/** The clients that take a consumer's messages. */
+export function useConsumerClients({ accountId, stream, consumer, deliverSubject }: Props) {
+  const filter = deliverSubject
+    ? { 'filter[subject]': deliverSubject }
+    : { 'filter[consumer]': `${stream}/${consumer}` };
+  return useConnections(accountId, { ...filter, 'page[size]': SHOWN });
+}
+
 /** The section of a consumer's page that says which clients take its messages. */
-export function ConsumerClients({ accountId: account, stream, consumer, deliverSubject }: Props) {
+export function ConsumerClients(props: Props) {
+  const { accountId: account, stream, consumer, deliverSubject } = props;
   const pulled = `${stream}/${consumer}`;
-  const filter = deliverSubject ? { 'filter[subject]': deliverSubject } : { 'filter[consumer]': pulled };
-  const clients = useConnections(account, { ...filter, 'page[size]': SHOWN });
+  const clients = useConsumerClients(props);
   const all = (
     <Link
       to="/accounts/$account/connections"

@@ -3,9 +3,11 @@ import { api, body } from '../api/client';
 import { useLiveInterval } from '../api/queries';
 import { useQuery } from '../api/use-query';
 import type { Consumer } from '../api/types';
+import { useConsumerClients } from '../connections/ConsumerClients';
+import { clientName } from '../connections/words';
 import { GuardedLink } from '../frame/GuardedLink';
 import { useDenied } from '../frame/permissions';
-import { type Stall, stallOf } from './consumer-stall';
+import { type Stall, stallOf, type Worker } from './consumer-stall';
 import { count, dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { streamTaking } from '../lib/stream-words';
@@ -29,6 +31,18 @@ function useDeadLetterStreams({ account_id: account, dead_letter_subject: subjec
   }).data;
 }
 
+/** Undefined unless every node has answered and one page holds them all. */
+function useWorkers(consumer: Consumer): Worker[] | undefined {
+  const clients = useConsumerClients({
+    accountId: consumer.account_id,
+    stream: consumer.stream_name,
+    consumer: consumer.name,
+    deliverSubject: consumer.deliver_subject,
+  });
+  if (clients.missing.length > 0 || clients.hasNextPage || clients.isPlaceholderData) return undefined;
+  return clients.data?.map((client) => ({ name: clientName(client), connectedAt: client.connected_at }));
+}
+
 /** Why the consumer delivers nothing, and the next move. */
 export function StallNote({ consumer }: { consumer: Consumer }) {
   const { zone } = usePrefs();
@@ -36,7 +50,7 @@ export function StallNote({ consumer }: { consumer: Consumer }) {
   const subject = consumer.dead_letter_subject;
   const target = subject ? streamTaking(subject, streams?.data ?? []) : undefined;
   const missing = subject && streams?.page.next === null && !target;
-  const stall = stallOf(consumer);
+  const stall = stallOf(consumer, useWorkers(consumer));
   const until = stall?.reason === 'paused' && consumer.pause_until;
   // The broker's sentence adds facts only for a refusal and for reasons that the console does not know.
   const detail = stall?.reason === 'dead_letter_refused' || stall?.advice === '' ? consumer.status?.stall_detail : null;
@@ -68,6 +82,18 @@ function NextMove({ consumer, stall, target }: { consumer: Consumer; stall: Stal
       Change settings
     </GuardedLink>
   );
+  if (stall.redeliver) {
+    return (
+      <GuardedLink
+        needs="consumers:write"
+        to="/accounts/$account/streams/$stream/consumers/$consumer"
+        params={params}
+        search={{ move: 'seq' }}
+      >
+        Redeliver after the fix
+      </GuardedLink>
+    );
+  }
   switch (stall.reason) {
     case 'ack_window_full':
     case 'keys_blocked':

@@ -142,9 +142,6 @@ const stall = (reason: string, fields: Partial<Consumer> = {}) =>
   stallOf(makeConsumer('A', 'w', { health: { state: 'watch', reason, message: '' } as Consumer['health'], ...fields }));
 
 it.each<[string, Partial<Consumer>, string]>([
-  ['ack_window_full', { num_ack_pending: 1000 }, 'It may hold 1,000'],
-  ['ack_window_full', { num_ack_pending: 999 }, 'or the account’s'],
-  ['ack_window_full', { num_ack_pending: 5, max_ack_pending: -1 }, 'or the account’s'],
   ['nobody_pulling', {}, 'no worker asks'],
   ['nobody_pulling', { type: 'push', deliver_subject: 'to' }, 'nobody subscribes to to'],
   ['filter_matches_nothing', {}, 'filter matches nothing'],

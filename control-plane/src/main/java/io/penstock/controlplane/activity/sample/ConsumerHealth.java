@@ -16,6 +16,9 @@ public final class ConsumerHealth {
     /** Fewer unacknowledged messages may be a few that always fail, on a quiet stream. */
     private static final int MANY_UNACKNOWLEDGED = 100;
 
+    /** A worker that catches up has no pull waiting between two batches, so it counts as present for this long. */
+    private static final Duration BETWEEN_BATCHES = Duration.ofSeconds(10);
+
     private ConsumerHealth() {}
 
     public static Health of(ConsumerSample consumer, Instant now) {
@@ -28,15 +31,14 @@ public final class ConsumerHealth {
                 .filter(last -> last.plus(patience(info)).isAfter(now))
                 .isPresent();
         State blocked = behind && !acking ? State.FAULT : State.WATCH;
-        String reason = consumer.status().isMissingNode()
-                ? reasonByFigures(info)
-                : consumer.status().path("stall_reason").asText("");
+        String stall = stallReason(consumer);
+        String reason = "nobody_pulling".equals(stall) && isBetweenBatches(info, now) ? "" : stall;
 
         if (info.name().startsWith(ConnectorNames.consumer("conn_")) && "nobody_pulling".equals(reason)) {
             return new Health(State.WATCH, reason, "Its connector is not copying");
         }
         return switch (reason) {
-            case "" -> moving(info, behind, acking);
+            case "" -> moving(consumer, behind, acking);
             case "paused" -> new Health(State.HELD, reason, "Paused");
             case "dead_letter_refused" -> new Health(State.FAULT, reason, "Dead letters are refused");
             case "archive_unavailable" -> new Health(State.FAULT, reason, "The archive cannot be read");
@@ -46,7 +48,8 @@ public final class ConsumerHealth {
                 !behind && expiresSoon(info)
                         ? Health.STEADY
                         : new Health(blocked, reason, info.isPush() ? "Nobody subscribes" : "Nobody is pulling");
-            case "ack_window_full" -> new Health(blocked, reason, fullWindow(info));
+            case "ack_window_full" ->
+                new Health(blocked, reason, neverAcknowledges(consumer) ? takenOnly(info) : fullWindow(info));
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
     }
@@ -55,6 +58,33 @@ public final class ConsumerHealth {
         return consumer.lag()
                 .filter(lag -> lag.compareTo(patience(consumer.info())) >= 0)
                 .isPresent();
+    }
+
+    /**
+     * Whether workers take messages and have never answered one, although the window is full, a message came again or the
+     * consumer is behind. A higher limit or dead letters would then only hand them more.
+     */
+    public static boolean neverAcknowledges(ConsumerSample consumer) {
+        ConsumerInfo info = consumer.info();
+        boolean answered = BrokerTimes.of(info.lastAck()).isPresent()
+                || consumer.status().path("acks").asLong() > 0
+                || consumer.status().path("naks").asLong() > 0;
+        boolean overdue =
+                "ack_window_full".equals(stallReason(consumer)) || info.numRedelivered() > 0 || isBehind(consumer);
+        return info.numAckPending() > 0 && !answered && overdue;
+    }
+
+    private static String stallReason(ConsumerSample consumer) {
+        return consumer.status().isMissingNode()
+                ? reasonByFigures(consumer.info())
+                : consumer.status().path("stall_reason").asText("");
+    }
+
+    private static boolean isBetweenBatches(ConsumerInfo info, Instant now) {
+        return !info.isPush()
+                && BrokerTimes.of(info.lastAck())
+                        .filter(last -> last.plus(BETWEEN_BATCHES).isAfter(now))
+                        .isPresent();
     }
 
     /** A worker that is within its hold is not late. */
@@ -72,20 +102,30 @@ public final class ConsumerHealth {
         return !info.config().has("durable_name") && threshold > 0 && threshold <= LONG_LAG.toNanos();
     }
 
-    private static String fullWindow(ConsumerInfo info) {
-        long limit = info.config().path("max_ack_pending").asLong();
-        String pending = Health.count(info.numAckPending());
-        return limit > 0 && info.numAckPending() > limit
-                ? pending + " messages are unacknowledged, and its limit is " + Health.count(limit)
-                : "All " + pending + " messages it may hold are unacknowledged";
+    private static String takenOnly(ConsumerInfo info) {
+        return "Its workers have taken " + messages(info.numAckPending()) + " and acknowledged none";
     }
 
-    private static Health moving(ConsumerInfo info, boolean behind, boolean acking) {
+    private static String fullWindow(ConsumerInfo info) {
+        long limit = info.maxAckPending();
+        return "Delivery waits for acks: " + messages(info.numAckPending()) + " unacknowledged, "
+                + (limit > 0 && info.numAckPending() > limit
+                        ? "above its limit of " + Health.count(limit)
+                        : "which is the limit");
+    }
+
+    private static String messages(long count) {
+        return Health.count(count) + (count == 1 ? " message" : " messages");
+    }
+
+    private static Health moving(ConsumerSample consumer, boolean behind, boolean acking) {
+        ConsumerInfo info = consumer.info();
         if (behind && !acking && info.numRedelivered() > 0 && info.numAckPending() >= MANY_UNACKNOWLEDGED) {
             return new Health(State.FAULT, "behind", "Its workers acknowledge nothing");
         }
         if (behind) {
-            return new Health(State.WATCH, "behind", "More than " + LONG_LAG.toMinutes() + " min behind");
+            String late = "More than " + LONG_LAG.toMinutes() + " min behind";
+            return new Health(State.WATCH, "behind", neverAcknowledges(consumer) ? takenOnly(info) : late);
         }
         return info.numRedelivered() > 0
                 ? new Health(State.WATCH, "redelivering", Health.count(info.numRedelivered()) + " redelivered")

@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
@@ -21,6 +22,10 @@ import java.util.stream.Stream;
 
 /** The findings on one durable consumer. Pure. */
 final class ConsumerRules {
+    /** The advice for workers that never acknowledge. Limiting their deliveries would make every message a dead letter. */
+    static final String ACKNOWLEDGE =
+            "Make the workers acknowledge each message when its work is done. The consumer's page names them.";
+
     /** Fewer timed acks make no percentile. */
     private static final long FEWEST_ACKS = 5;
 
@@ -195,7 +200,10 @@ final class ConsumerRules {
             return Optional.empty();
         }
         List<Fix> fixes = new ArrayList<>();
-        if (canHaveDeadLetters() && (!hasDeadLetters() || maxDeliver() <= 0 || maxDeliver() > usualDeliveries())) {
+        boolean silent = ConsumerHealth.neverAcknowledges(consumer);
+        if (!silent
+                && canHaveDeadLetters()
+                && (!hasDeadLetters() || maxDeliver() <= 0 || maxDeliver() > usualDeliveries())) {
             fixes.add(deadLetters(maxDeliver() > 0 ? Math.min(maxDeliver(), usualDeliveries()) : usualDeliveries()));
         }
         pause().ifPresent(fixes::add);
@@ -216,7 +224,9 @@ final class ConsumerRules {
                         Evidence.count("Acks meanwhile", acks),
                         Evidence.affectedMessages(
                                 "Messages being retried", consumer.info().numRedelivered())),
-                "Workers should nak with a delay what may work later, and terminate what never will.",
+                silent
+                        ? ACKNOWLEDGE
+                        : "Workers should nak with a delay what may work later, and terminate what never will.",
                 fixes);
     }
 
@@ -237,7 +247,7 @@ final class ConsumerRules {
     }
 
     private Optional<Finding> unboundedOrLost() {
-        if (!canHaveDeadLetters()) {
+        if (!canHaveDeadLetters() || (maxDeliver() <= 0 && ConsumerHealth.neverAcknowledges(consumer))) {
             return Optional.empty();
         }
         Evidence retried = Evidence.affectedMessages(

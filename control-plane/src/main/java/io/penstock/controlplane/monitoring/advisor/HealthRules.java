@@ -112,8 +112,9 @@ final class HealthRules {
         // Workers may pause between pulls, so only a blocked consumer is reported at once.
         boolean blocked = "ack_window_full".equals(health.reason()) || "keys_blocked".equals(health.reason());
         String summary = health.message() + "." + waited(consumer);
-        String advice =
-                "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.";
+        String advice = ConsumerHealth.neverAcknowledges(consumer)
+                ? ConsumerRules.ACKNOWLEDGE
+                : "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.";
         if (durable && health.state() == Health.State.FAULT) {
             found(
                     FindingKind.CONSUMER_STUCK,

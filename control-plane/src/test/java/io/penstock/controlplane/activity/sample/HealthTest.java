@@ -73,6 +73,23 @@ class HealthTest {
         assertThat(health.reason()).isEqualTo(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'num_ack_pending':20}   | {'stall_reason':'ack_window_full'}          | 0   | Its workers have taken 20 messages and acknowledged none
+            {'num_ack_pending':1}    | {}                                          | 300 | Its workers have taken 1 message and acknowledged none
+            {'num_ack_pending':1}    | {}                                          | 299 | Works
+            {'num_ack_pending':20}   | {'stall_reason':'ack_window_full','naks':1} | 0   | Delivery waits for acks: 20 messages unacknowledged, which is the limit
+            {'num_ack_pending':20}   | {'acks':1}                                  | 300 | More than 5 min behind
+            {'num_ack_pending':20,'ack_floor':{'last_active':'2026-11-30T23:00:00Z'}} | {} | 300 | More than 5 min behind
+            {'ack_floor':{'last_active':'2026-11-30T23:59:51Z'}} | {'stall_reason':'nobody_pulling'} | 0   | Works
+            {'ack_floor':{'last_active':'2026-11-30T23:59:51Z'}} | {'stall_reason':'nobody_pulling'} | 300 | More than 5 min behind
+            {'ack_floor':{'last_active':'2026-11-30T23:59:50Z'}} | {'stall_reason':'nobody_pulling'} | 0   | Nobody is pulling
+            """)
+    void saysWhatTheWorkersDo(String info, String status, long lag, String message) {
+        assertThat(ConsumerHealth.of(consumer("c", info, status, lag), START).message())
+                .isEqualTo(message);
+    }
+
     @Test
     void aStreamIsAsBadAsItsWorstConsumer() {
         ConsumerSample stuck = consumer("stuck", "{'num_pending':7}", "{'stall_reason':'nobody_pulling'}", 600);

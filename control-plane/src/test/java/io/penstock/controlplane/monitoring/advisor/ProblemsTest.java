@@ -93,10 +93,10 @@ class ProblemsTest {
     @Test
     void aLoweredAckLimitIsNotCalledTheNumberPending() {
         String over = "num_ack_pending:60,config:{max_ack_pending:20}";
-        check(account(0, stream("", "", behind(0, over, "stall_reason:'ack_window_full'"))));
+        check(account(0, stream("", "", behind(0, over, "stall_reason:'ack_window_full',acks:1"))));
         assertThat(review.entries())
                 .extracting(entry -> entry.finding().summary())
-                .contains("60 messages are unacknowledged, and its limit is 20.");
+                .contains("Delivery waits for acks: 60 messages unacknowledged, above its limit of 20.");
     }
 
     @Test

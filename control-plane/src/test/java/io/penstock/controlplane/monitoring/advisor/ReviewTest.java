@@ -122,6 +122,16 @@ class ReviewTest {
     }
 
     @Test
+    void workersThatNeverAcknowledgeAreNotOfferedDeadLetters() {
+        String taken = "num_ack_pending:20,num_redelivered:20,config:{max_deliver:-1,metadata:null}";
+        check(withConsumer(0, taken, ""));
+        assertThat(check(withConsumer(1, taken, "redeliveries:100"))).containsExactly(REDELIVERY_STORM);
+        Finding storm = review.entries().getFirst().finding();
+        assertThat(storm.advice()).startsWith("Make the workers acknowledge");
+        assertThat(storm.fixes()).extracting(Fix::action).containsExactly(Fix.Action.PAUSE_CONSUMER);
+    }
+
+    @Test
     void slowWorkWithoutTimeoutsIsFine() {
         check(withConsumer(0, "", ""));
         assertThat(check(withConsumer(60, "", SLOW + ",naks:4"))).isEmpty();
@@ -477,9 +487,9 @@ class ReviewTest {
     }
 
     @Test
-    void sizesAreBinary() {
-        assertThat(LongStream.of(10L << 30, 50_000_000, 0).mapToObj(Figures::bytes))
-                .containsExactly("10 GiB", "47.68 MiB", "0 B");
+    void sizesAreBinaryUnlessTypedInDecimalUnits() {
+        assertThat(LongStream.of(10L << 30, 50_000_000, 50_000_001, 0).mapToObj(Figures::bytes))
+                .containsExactly("10 GiB", "50 MB", "47.6 MiB", "0 B");
     }
 
     @Test
