@@ -89,6 +89,10 @@ describe('typed lists', () => {
   it('takes addresses as a mail program copies them', () => {
     const typed = '"Okafor, Ines" <ines@a.example>; Ruben Aalto <ruben@a.example>,\r\n ops@a.example ops@a.example\n';
     expect(valueOf(readEmails(typed))).toEqual(['ines@a.example', 'ruben@a.example', 'ops@a.example']);
+    expect(valueOf(readEmails('a@a.example, Müller, Inès (Ops) <i@a.example>'))).toEqual([
+      'a@a.example',
+      'i@a.example',
+    ]);
     expect(problemOf(readEmails('ines@a.example, ruben'))).toBe('ruben is not an e-mail address.');
   });
 

@@ -44,13 +44,13 @@ export function MembersPage() {
       />
       <PageTabs
         label="Members"
-        tabs={{ Members: undefined, Invitations: 'invitations', Roles: 'roles' }}
+        tabs={{ People: undefined, Invitations: 'invitations', Roles: 'roles' }}
         chosen={tab}
-        counts={{ Members: members.data?.length, Invitations: pending || undefined }}
+        counts={{ People: members.data?.length, Invitations: pending || undefined }}
         onChoose={(value) => void navigate({ to: '/orgs/$org/members', params: { org: org.id }, search: value ? { tab: value as 'invitations' | 'roles' } : {}, replace: true })}
       >
         {(name) =>
-          name === 'Members' ? (
+          name === 'People' ? (
             <MembersTable query={members} blocked={no} />
           ) : name === 'Invitations' ? (
             <InvitationsTab query={invitations} blocked={no} onInvite={() => setInviting(true)} />
@@ -59,7 +59,7 @@ export function MembersPage() {
           )
         }
       </PageTabs>
-      <InviteDialog opened={inviting} onClose={() => setInviting(false)} members={members.data ?? []} />
+      <InviteDialog opened={inviting} onClose={() => setInviting(false)} members={members.data ?? []} invitations={invitations.data ?? []} />
     </>
   );
 }

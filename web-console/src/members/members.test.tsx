@@ -10,7 +10,7 @@ it('invites with a role, and refuses an address that is a member already', async
   const { state, user } = renderApp(`${A}/members`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Invite member' }));
   const dialog = await screen.findByRole('dialog');
-  const address = within(dialog).getByLabelText('E-mail address');
+  const address = within(dialog).getByLabelText('E-mail addresses');
   await user.type(address, 'ruben@meridian-freight.example');
   expect(within(dialog).getByText(/is a member already/)).toBeTruthy();
   await user.clear(address);
@@ -19,6 +19,37 @@ it('invites with a role, and refuses an address that is a member already', async
   await user.click(within(dialog).getByRole('button', { name: 'Invite member' }));
   expect(await screen.findByText('Invitation sent to noor@meridian-freight.example.')).toBeTruthy();
   expect(state.access.invitations[0]).toMatchObject({ email: 'noor@meridian-freight.example', role: 'viewer' });
+});
+
+async function pasteInvitees(addresses: string) {
+  const app = renderApp(`${A}/members`, freightState());
+  await app.user.click(await screen.findByRole('button', { name: 'Invite member' }));
+  const dialog = within(await screen.findByRole('dialog'));
+  const field = dialog.getByLabelText<HTMLTextAreaElement>('E-mail addresses');
+  await app.user.click(field);
+  await app.user.paste(addresses);
+  return { ...app, dialog, field };
+}
+
+it('invites several addresses, and offers to send an open invitation again', async () => {
+  const pasted = 'Haddad, Noor <Noor@example.com>; li@example.com,noor@example.com\r\nJonas@meridian-freight.example';
+  const { state, user, api, dialog, field } = await pasteInvitees(pasted);
+  api.answer('POST', /actions\/resend$/);
+  await dialog.findByText('jonas@meridian-freight.example is invited already.');
+  await user.click(dialog.getByRole('button', { name: 'Invite 2 members' }));
+  await screen.findByText('2 invitations sent.');
+  expect(state.access.invitations.slice(0, 2).map(({ email }) => email)).toEqual(['li@example.com', 'noor@example.com']);
+  expect(field.value).toBe('jonas@meridian-freight.example');
+  await user.click(dialog.getByRole('button', { name: /^Send again/ }));
+  await screen.findByText('Invitation sent to jonas@meridian-freight.example again.');
+});
+
+it('keeps the addresses that a refusal left uninvited', async () => {
+  const { user, api, dialog, field } = await pasteInvitees('a@example.com b@example.com');
+  api.refuse('POST', /invitations$/, 409, 'quota_exceeded', 'The plan allows 5 members.');
+  await user.click(dialog.getByRole('button', { name: 'Invite 2 members' }));
+  await dialog.findByText(/The plan allows 5 members/);
+  expect(field.value).toBe('a@example.com b@example.com');
 });
 
 it('changes a role and removes a member after the typed address', async () => {

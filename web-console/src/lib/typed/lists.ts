@@ -7,7 +7,7 @@ import { EMPTY, type Reading, tidy, value, wrong } from './reading';
 export function readEmails(typed: string): Reading<string[]> {
   const withoutNames = typed
     .replace(/"[^"@]*"|"[^"]*"(?=\s*<)/g, ' ')
-    .replace(/(?<=^|[,;>\n])[^,;<>@\n]*<([^<>]*)>/g, ' $1 ');
+    .replace(/(?<=^|[,;>\n])[^;<>@\n]*<([^<>]*)>/g, ' $1 ');
   const addresses = tidy(withoutNames)
     .split(/[,; ]+/)
     .filter(Boolean)

@@ -192,8 +192,8 @@ class MemberTest extends ApiTest {
                         .post(
                                 org + "/role-assignments",
                                 Map.of("email", email, "role", "admin", "project_id", tenant.project()))
-                        .code())
-                .isEqualTo("already_exists");
+                        .text("detail"))
+                .isEqualTo("They have this role there already.");
         assertThat(tenant.api()
                         .post(org + "/role-assignments", Map.of("email", "no@body.test", "role", "viewer"))
                         .code())
@@ -222,10 +222,10 @@ class MemberTest extends ApiTest {
         String email = "guest-" + UUID.randomUUID() + "@members.test";
         Answer invited = tenant.api().post(org + "/invitations", Map.of("email", email, "role", "developer"));
         assertThat(invited.text("state")).isEqualTo("pending");
-        assertThat(tenant.api()
-                        .post(org + "/invitations", Map.of("email", email, "role", "developer"))
-                        .code())
-                .isEqualTo("already_exists");
+        Answer again = tenant.api().post(org + "/invitations", Map.of("email", email, "role", "developer"));
+        assertThat(again.code()).isEqualTo("already_exists");
+        assertThat(again.text("detail")).startsWith(email + " is invited already. Send that invitation again");
+        assertThat(again.text("params.invitation_id")).isEqualTo(invited.text("id"));
         String token = Tenant.invitationToken(email);
         assertThat(new ApiClient(base)
                         .post("/v1/invitations/preview", Map.of("token", token))

@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 
 /** Invites people by mail. The link alone is not enough: the session's own address must be the invited one. */
@@ -111,9 +112,11 @@ public class Invitations {
             throw ProblemException.of(
                     ErrorCode.ALREADY_EXISTS, "The address belongs to a member already. Give the role to that member.");
         }
-        pool.room(scope).requireOneMore(Limit.MEMBERS);
+        Room room = pool.room(scope);
         Instant now = clock.instant();
         endExpired(scope, email, now);
+        refuseSecond(scope, email, role, project);
+        room.requireOneMore(Limit.MEMBERS);
         String token = secrets.token(32);
         InvitationEntity row = new InvitationEntity();
         row.id = ids.next("inv");
@@ -141,6 +144,18 @@ public class Invitations {
             throw ProblemException.invalid("project_id", "exists", "the organisation has no such project");
         }
         return id;
+    }
+
+    private void refuseSecond(Scope scope, String email, Role role, String project) {
+        for (InvitationEntity open : invitations.list(
+                "orgId = ?1 and email = ?2 and role = ?3 and state = 'pending'", scope.orgId(), email, role.code())) {
+            if (Objects.equals(open.projectId, project)) {
+                throw ProblemException.of(
+                                ErrorCode.ALREADY_EXISTS,
+                                email + " is invited already. Send that invitation again, or revoke it.")
+                        .param("invitation_id", open.id);
+            }
+        }
     }
 
     /** One that ran out must not stand in the way of a new one. */
@@ -218,10 +233,7 @@ public class Invitations {
             }
             Scope scope = new Scope(org, null, who, Rights.NONE);
             members.add(scope, who);
-            boolean has = assignments.of(org, who.userId()).stream()
-                    .anyMatch(
-                            one -> one.role() == row.role() && java.util.Objects.equals(one.projectId, row.projectId));
-            if (!has) {
+            if (!roles.has(org, who.userId(), row.role(), row.projectId)) {
                 roles.give(
                         new Scope(org, null, inviter(row), inviter),
                         Principal.Kind.USER,

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Gives and takes roles, by three rules: nobody gives or takes what they do not have themselves, nobody raises themselves (which follows),
@@ -67,6 +68,9 @@ public class RoleAssignments {
     /** Makes the row without asking whether the caller may: for the first owner and for accepted invitations. */
     public RoleAssignmentEntity give(
             Scope scope, Principal.Kind kind, String principalId, Role role, String projectId) {
+        if (has(scope.orgId(), principalId, role, projectId)) {
+            throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "They have this role there already.");
+        }
         RoleAssignmentEntity row = new RoleAssignmentEntity();
         row.id = ids.next("ra");
         row.orgId = scope.orgId();
@@ -80,6 +84,11 @@ public class RoleAssignments {
         locator.add(row.id, scope.orgId(), projectId == null ? scope.orgId() : projectId);
         audit.success(scope, "role.given", "/v1/role-assignments/" + row.id, details(scope, row));
         return row;
+    }
+
+    boolean has(String orgId, String principalId, Role role, String projectId) {
+        return rows.of(orgId, principalId).stream()
+                .anyMatch(one -> one.role() == role && Objects.equals(one.projectId, projectId));
     }
 
     /** Takes one away, if the caller may, and if an owner is left. */
