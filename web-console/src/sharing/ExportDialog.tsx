@@ -10,7 +10,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { CheckField, Locked, More, PlainField } from '../ui/FormFields';
 import { noteDone } from '../ui/done-notes';
 import { CountField, PercentField } from '../ui/TypedFields';
-import { useShareTarget } from './use-share-target';
+import { useExportShare } from './use-export-share';
 
 interface Props {
   account: string;
@@ -25,9 +25,10 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
   const [form, setForm] = useState<ExportForm>(start ? fromExport(start) : EMPTY_EXPORT);
   const [tried, setTried] = useState(false);
   const [sharing, setSharing] = useState(false);
-  // Set when the export is made and its share is not: pressing again repeats the share alone.
+  // Set when the export is made and its share is not: pressing again repeats only what is missing.
   const [made, setMade] = useState<Export | null>(null);
-  const target = useShareTarget(account, []);
+  const [retrying, setRetrying] = useState(false);
+  const target = useExportShare(account, form.subject, []);
   const shares = sharing && !start && form.tokenRequired;
   const errors = exportErrors(form, taken.filter((name) => name !== (start ?? made)?.name));
   const reasons = call.error?.fieldReasons ?? {};
@@ -37,6 +38,7 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
 
   const submit = async () => {
     setTried(true);
+    setRetrying(made !== null);
     if (Object.keys(errors).length) return;
     const body = toExport(form);
     const done = await call.run(async (key) => {
@@ -51,19 +53,19 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
         const entry = made ?? (bodyOf(await api.POST('/v1/accounts/{account}/exports', { params: { path: { account }, header }, body })) as Export);
         if (shares) {
           setMade(entry);
-          await api.POST('/v1/exports/{export}/shares', { params: { path: { export: entry.id }, header }, body: target.body() });
+          await target.send(entry, key);
         }
       }
-    }, [body, shares && target.body()]);
-    await refresh('exports', 'shares');
+    }, [body, shares && target.content]);
+    await refresh('exports', 'shares', 'imports', 'offers');
     if (!done) return;
-    noteDone(`Export ${form.name} ${start ? 'changed' : shares ? 'created and shared' : 'created'}.`);
+    noteDone(`Export ${form.name} ${start ? 'changed' : shares ? `created and ${target.outcome}` : 'created'}.`);
     onClose();
   };
 
-  if (made) {
+  if (made && (call.error || retrying)) {
     return (
-      <FormDialog opened onClose={onClose} title={<>Export <span className="mono">{made.name}</span> is created</>} lead="It is not shared yet." act="Share with account" back="Close" blocked={target.blocked} call={call} onSubmit={submit}>
+      <FormDialog opened onClose={onClose} title={<>Export <span className="mono">{made.name}</span> is created</>} lead={target.unfinished ?? 'It is not shared yet.'} act={target.unfinished ? 'Create import' : 'Share with account'} back="Close" blocked={target.blocked} call={call} onSubmit={submit}>
         {target.fields}
       </FormDialog>
     );

@@ -22,7 +22,7 @@ import { CopyTerraform } from '../ui/Terraform';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
 import { useTableKeys } from '../ui/use-table-keys';
-import { useShareTarget } from './use-share-target';
+import { useExportShare } from './use-export-share';
 
 const SHARE_STATE: Record<Share['state'], [State, string]> = {
   offered: ['work', 'waits for the other account'],
@@ -201,7 +201,7 @@ function Detail({ entry, blocked, onEdit, onDelete }: { entry: Export; blocked: 
 function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readonly Share[]; onClose: () => void }) {
   const refresh = useRefresh();
   const call = useCall();
-  const target = useShareTarget(entry.account_id, shares.filter((share) => share.state !== 'revoked').map((share) => share.target_account_id));
+  const target = useExportShare(entry.account_id, entry.subject, shares.filter((share) => share.state !== 'revoked').map((share) => share.target_account_id));
   return (
     <FormDialog
       opened
@@ -211,18 +211,15 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
           Share <span className="mono">{entry.name}</span>
         </>
       }
-      lead="The account may import it from then on."
-      act="Share with account"
+      lead={target.unfinished ?? 'The account gets it through an import of its own.'}
+      act={target.unfinished ? 'Create import' : 'Share with account'}
       blocked={target.blocked}
       call={call}
       onSubmit={async () => {
-        const body = target.body();
-        const done = await call.run(async (idempotency) => {
-          await api.POST('/v1/exports/{export}/shares', { params: { path: { export: entry.id }, header: { 'Idempotency-Key': idempotency } }, body });
-          await refresh('shares', 'exports');
-        }, body);
+        const done = await call.run((key) => target.send(entry, key), target.content);
+        await refresh('shares', 'exports', 'imports', 'offers');
         if (!done) return;
-        noteDone(`${entry.name} is shared.`);
+        noteDone(`${entry.name} is ${target.outcome}.`);
         onClose();
       }}
     >

@@ -53,7 +53,7 @@ export function OffersTable({ account, rows, blocked, onImport }: { account: str
         </thead>
         <tbody>
           {rows.map((offer) => {
-            const [state, word] = STATE[offer.state];
+            const [state, word] = offer.state === 'accepted' && offer.import_count === 0 ? (['watch', 'not imported yet'] as const) : STATE[offer.state];
             return (
               <tr key={offer.share_id}>
                 <td>

@@ -44,7 +44,8 @@ export function ShareStreamDialog({
   const share = useShareStream(account);
   const name = target.acceptedAtOnce ? mirror.name : null;
   const done = () => {
-    noteDone(name ? `${stream} is shared, and its mirror ${name} is made.` : `${stream} is shared.`);
+    if (!target.acceptedAtOnce) noteDone(`${stream} is offered. The other account has yet to accept it.`);
+    else noteDone(name ? `${stream} is shared, and its mirror ${name} is made.` : `${stream} is shared.`);
     onClose();
   };
   return (

@@ -2,14 +2,16 @@ import { IconPlus } from '@tabler/icons-react';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useStreamOffers } from '../origins/api';
+import { isWaiting } from '../api/offers';
 import { useExports, useImports, useOffers } from '../api/resources';
 import type { Export, Import, Offer } from '../api/types';
 import { useDenied } from '../frame/permissions';
-import { Button } from '../ui/Button';
+import { plural } from '../lib/format';
+import { Button, ButtonLink } from '../ui/Button';
 import { Listing } from '../ui/Listing';
 import { PageHead, Section } from '../ui/Page';
 import { PageTabs } from '../ui/Tabs';
-import { Empty } from '../ui/states';
+import { Empty, Note } from '../ui/states';
 import { ExportDialog } from './ExportDialog';
 import { ExportsTable } from './ExportsTable';
 import { ImportDialog } from './ImportDialog';
@@ -29,7 +31,9 @@ export function SharingPage() {
   const no = useDenied('sharing:write');
   const [exporting, setExporting] = useState<Export | 'new' | null>(null);
   const [importing, setImporting] = useState<Import | 'new' | Offer | null>(null);
-  const waiting = (offers.data ?? []).filter((offer) => offer.state === 'offered').length;
+  const waiting = (offers.data ?? []).filter(isWaiting).length;
+  const waitingStreams = (streamOffers.data ?? []).filter((offer) => offer.state === 'offered').length;
+  const waitingTab = waiting ? 'offers' : 'streams';
   const add =
     tab === undefined ? (
       <Button look="primary" blocked={no} onClick={() => setExporting('new')}>
@@ -50,24 +54,30 @@ export function SharingPage() {
         label="Sharing"
         tabs={{ Exports: undefined, Imports: 'imports', Offers: 'offers', Streams: 'streams' }}
         chosen={tab}
-        counts={{ Exports: exports.data?.length, Imports: imports.data?.length, Offers: waiting || undefined, Streams: streamOffers.data?.filter((offer) => offer.state === 'offered').length || undefined }}
+        counts={{ Exports: exports.data?.length, Imports: imports.data?.length, Offers: waiting || undefined, Streams: waitingStreams || undefined }}
         onChoose={(value) => void navigate({ to: '/accounts/$account/sharing', params: { account }, search: value ? { tab: value as 'imports' | 'offers' | 'streams' } : {}, replace: true })}
       >
         {(name) =>
           name === 'Exports' ? (
-            <Listing
-              query={exports}
-              what="exports"
-              columns={['Export', 'Subject', 'Shares']}
-              empty={
-                <Empty title="Nothing is exported">
-                  <p className="ink2">An export lets other accounts receive a stream of messages, or call a service that answers here.</p>
-                  {add}
-                </Empty>
-              }
-            >
-              {(rows) => <ExportsTable account={account} rows={rows} blocked={no} onEdit={setExporting} />}
-            </Listing>
+            <>
+              {waiting + waitingStreams > 0 ? (
+                <Note tone="held" mark="work" title={`${plural(waiting + waitingStreams, 'offer waits', 'offers wait')} for this account.`} actions={<ButtonLink to="/accounts/$account/sharing" params={{ account }} search={{ tab: waitingTab }}>Review offers</ButtonLink>} />
+              ) : null}
+              <Listing
+                query={exports}
+                what="exports"
+                columns={['Export', 'Subject', 'Shares']}
+                empty={
+                  <Empty title="Nothing is exported">
+                    <p className="ink2">An export lets other accounts receive a stream of messages, or call a service that answers here.</p>
+                    {imports.data?.length ? <p className="ink2">What this account receives from others is under Imports.</p> : null}
+                    {add}
+                  </Empty>
+                }
+              >
+                {(rows) => <ExportsTable account={account} rows={rows} blocked={no} onEdit={setExporting} />}
+              </Listing>
+            </>
           ) : name === 'Streams' ? (
             <>
               <Section first title="Shared with this account">

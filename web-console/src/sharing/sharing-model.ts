@@ -124,6 +124,18 @@ export function fromImport(entry: Import): ImportForm {
 
 export type ImportErrors = Partial<Record<keyof ImportForm, string>>;
 
+/** $1 stands for a wildcard of the remote subject; otherwise the rules of a subject hold. */
+export function localSubjectProblem(local: string): string | null {
+  return local ? subjectProblem(local.replace(/\$\d+/g, 'x')) : null;
+}
+
+/** `name`, or that with the first number that is not taken. */
+export function freeName(name: string, taken: readonly string[]): string {
+  let free = name;
+  for (let number = 2; taken.includes(free); number++) free = `${name.slice(0, 59)}-${number}`;
+  return free;
+}
+
 export function importErrors(form: ImportForm, taken: readonly string[]): ImportErrors {
   const errors: ImportErrors = {};
   const name = slugProblem(form.name) ?? (taken.includes(form.name) ? `${form.name} exists already.` : null);
@@ -132,8 +144,7 @@ export function importErrors(form: ImportForm, taken: readonly string[]): Import
   if (form.from === 'key' && !/^A[A-Z2-7]{55}$/.test(form.publicKey.trim())) errors.publicKey = 'A public account key is 56 characters long and starts with A.';
   const subject = subjectProblem(form.subject);
   if (subject) errors.subject = subject;
-  // $1 stands for a wildcard of the subject; otherwise the same rules hold.
-  const local = form.local ? subjectProblem(form.local.replace(/\$\d+/g, 'x')) : null;
+  const local = localSubjectProblem(form.local);
   if (local) errors.local = local;
   return errors;
 }

@@ -1,5 +1,7 @@
 import { useState } from 'react';
 import { useTree } from '../api/queries';
+import { usePrincipal } from '../api/resources';
+import { denied } from '../frame/permissions';
 import type { FormUnit } from '../lib/duration';
 import { lifeDuration, lifeProblem } from '../lib/scopes';
 import { Choice } from '../ui/Field';
@@ -7,16 +9,28 @@ import { CheckField, SelectField } from '../ui/FormFields';
 import { PublicKeyField } from '../ui/PublicKeyField';
 import { DurationField } from '../ui/TypedFields';
 
-/** The fields that say which account gets a share and for how long. `taken` has the ids of those that have one. */
-export function useShareTarget(owner: string, taken: readonly (string | null)[]) {
+/**
+ * The fields that say which account gets a share and for how long. `taken` has the ids of those that have one. `acceptText`
+ * names what is done in the other account at once.
+ */
+export function useShareTarget(
+  owner: string,
+  taken: readonly (string | null)[],
+  acceptText = 'Accept at once in its name',
+) {
+  const principal = usePrincipal().data;
   const tree = useTree().data ?? [];
   const org = tree.find(({ account }) => account.id === owner)?.org.id;
   const ours = tree.filter((entry) => entry.org.id === org && entry.account.id !== owner);
   const free = ours.filter(({ account }) => !taken.includes(account.id));
   const [to, setTo] = useState<'own' | 'other'>(ours.length ? 'own' : 'other');
-  const [target, setTarget] = useState('');
+  const [picked, setTarget] = useState<string | null>(null);
+  const target = picked ?? (ours.length === 1 ? free[0]?.account.id : undefined) ?? '';
+  const chosen = to === 'own' ? ours.find(({ account }) => account.id === target) : undefined;
+  const mayAccept = !chosen || !denied(principal, chosen.org.id, chosen.project.id, 'sharing:write');
   const [key, setKey] = useState('');
-  const [accept, setAccept] = useState(true);
+  const [wanted, setAccept] = useState(true);
+  const accept = wanted && mayAccept;
   const [ends, setEnds] = useState(false);
   const [life, setLife] = useState('90');
   const [unit, setUnit] = useState<FormUnit>('days');
@@ -53,7 +67,12 @@ export function useShareTarget(owner: string, taken: readonly (string | null)[])
               ...free.map(({ account, project }) => ({ value: account.id, label: `${account.name}, ${project.name}` })),
             ]}
           />
-          <CheckField checked={accept} onChange={setAccept} text="Accept at once in its name" />
+          <CheckField
+            checked={accept}
+            onChange={setAccept}
+            text={acceptText}
+            fixed={mayAccept ? undefined : 'You may not change that account, so its people get an offer.'}
+          />
         </>
       ) : (
         <PublicKeyField
@@ -84,5 +103,11 @@ export function useShareTarget(owner: string, taken: readonly (string | null)[])
     ...(to === 'own' ? { target_account_id: target, auto_accept: accept } : { target_public_key: key }),
     ...(ends ? { expires_in: lifeDuration(life, unit) } : {}),
   });
-  return { fields, body, blocked: needed ?? lifeWrong, acceptedAtOnce: to === 'own' && accept };
+  return {
+    fields,
+    body,
+    blocked: needed ?? lifeWrong,
+    acceptedAtOnce: to === 'own' && accept,
+    account: chosen?.account,
+  };
 }

@@ -35,10 +35,9 @@ class SharingTest extends ApiTest {
         Answer share = exporter.api().post(shares, Map.of("target_public_key", key(importer)));
         assertThat(share.text("state")).isEqualTo("offered");
         assertThat(share.body().path("target_account_id").isNull()).isTrue();
-        assertThat(exporter.api()
-                        .post(shares, Map.of("target_public_key", key(importer)))
-                        .code())
-                .isEqualTo("already_exists");
+        Answer again = exporter.api().post(shares, Map.of("target_public_key", key(importer)));
+        assertThat(again.code()).isEqualTo("already_exists");
+        assertThat(again.text("detail")).isEqualTo("The export is shared with that account already.");
 
         JsonNode offer =
                 importer.api().get(importer.accountPath() + "/offers").body().at("/data/0");

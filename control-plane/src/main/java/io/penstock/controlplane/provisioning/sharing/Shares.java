@@ -60,6 +60,9 @@ public class Shares {
         AccountEntity exporter = accounts.get(scope, export.accountId);
         ShareTargets.Target target = targets.find(scope, exporter, form);
         String key = target.publicKey();
+        if (shares.count("exportId = ?1 and targetPublicKey = ?2 and state <> 'revoked'", exportId, key) > 0) {
+            throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The export is shared with that account already.");
+        }
         boolean accepted = target.accepted();
         ShareEntity row = new ShareEntity();
         row.id = ids.next("shr");
