@@ -1,8 +1,8 @@
-import type { SubscriptionPreview } from './billing-types';
+import type { Plan, SubscriptionPreview } from './billing-types';
 import { inPlanOrder, limitLabel, limitText } from './model/limits';
 
 /** What a change of plan does to the limits of each account. */
-export function AccountLimitChanges({ preview }: { preview: SubscriptionPreview }) {
+export function AccountLimitChanges({ plan, preview }: { plan: Plan; preview: SubscriptionPreview }) {
   const changes = (preview.account_limits ?? []).map((change) => ({ ...change, name: change.limit }));
   const accounts = [...new Map(changes.map((change) => [change.account_id, change.account_name]))];
   return (
@@ -17,6 +17,7 @@ export function AccountLimitChanges({ preview }: { preview: SubscriptionPreview 
                 <th>Limit</th>
                 <th className="num">Now</th>
                 <th className="num">Then</th>
+                <th className="num">Plan allows</th>
               </tr>
             </thead>
             <tbody>
@@ -25,6 +26,7 @@ export function AccountLimitChanges({ preview }: { preview: SubscriptionPreview 
                   <td>{limitLabel(name)}</td>
                   <td className="num ink2">{limitText(name, from)}</td>
                   <td className="num bold">{limitText(name, to)}</td>
+                  <td className="num ink2">{limitText(name, plan.limits[name] ?? -1)}</td>
                 </tr>
               ))}
             </tbody>
@@ -34,7 +36,7 @@ export function AccountLimitChanges({ preview }: { preview: SubscriptionPreview 
       <p className="small ink2">
         {preview.kind === 'downgrade'
           ? 'Limits above the plan’s are lowered on that day. Messages, subscriptions and leaf nodes beyond them are then refused.'
-          : 'Limits that you set yourself stay as they are. You can give out the rest of the plan under Limits.'}
+          : 'Your accounts share the plan’s connections, storage, streams and consumers. They get half of what the upgrade adds, and the rest stays free: give it to any account under Limits. Limits that you set yourself stay as they are.'}
       </p>
     </>
   );

@@ -153,7 +153,7 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
             <PlanNotices preview={read} error={call.error} />
             <Charge org={org} preview={read} />
             <Allowances plan={plan} preview={read} />
-            {read.feasible ? <AccountLimitChanges preview={read} /> : null}
+            {read.feasible ? <AccountLimitChanges plan={plan} preview={read} /> : null}
           </>
         )}
       </BillingRead>

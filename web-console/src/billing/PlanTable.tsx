@@ -1,3 +1,4 @@
+import { plural } from '../lib/format';
 import type { ReactNode } from 'react';
 import { money } from '../lib/money';
 import type { Plan } from './billing-types';
@@ -14,7 +15,7 @@ const PRICED_METERS = {
   cross_region_bytes: 'Sent to another region',
   storage_byte_seconds: 'Counts every replica',
   archive_byte_seconds: 'Counts one copy',
-  connections_max: 'Connected at once',
+  connections_max: 'Connected at once, in all accounts',
 };
 
 type Cell = (plan: Plan) => ReactNode;
@@ -73,7 +74,7 @@ export function PlanTable({ plans, action, estimate }: { plans: readonly Plan[];
           <td />
           {cells((plan) => (
             <span className="ink2">
-              {plan.description} {plan.trial_days > 0 ? `A first trial lasts ${plan.trial_days} days.` : null}
+              {plan.description} {plan.trial_days > 0 ? `A first trial lasts ${plural(plan.trial_days, 'day')}.` : null}
             </span>
           ))}
         </tr>
