@@ -2,7 +2,7 @@ import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useCluster } from '../api/resources';
 import type { Cluster, ClusterGroup, ClusterNode } from '../api/types';
-import { count, plural } from '../lib/format';
+import { plural } from '../lib/format';
 import { byZone, nodeWords, zoneWords } from './cluster';
 import { quorum } from '../lib/quorum';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -56,18 +56,15 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
     <>
       <PageHead
         tab="Cluster"
-        title={
+        title="Cluster"
+        facts={
           <>
-            <span>Cluster {cluster.name ? <span className="mono">{cluster.name}</span> : null}</span>
+            {cluster.name ? <span className="mono">{cluster.name}</span> : null}
             {lost.length ? (
               <StateMark state="fault">{plural(streams(lost), 'stream')} without quorum</StateMark>
             ) : gone.length ? (
               <StateMark state="watch">{plural(gone.length, 'node')} offline</StateMark>
             ) : null}
-          </>
-        }
-        facts={
-          <>
             <span>
               {plural(cluster.nodes.length, 'node')} {zones.every((zone) => zone.name !== null) ? `in ${plural(zones.length, 'zone')}` : ''} {cluster.nodes.length === 1 ? 'carries' : 'carry'} your streams
             </span>
@@ -208,7 +205,7 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
                   <td className="num from-desk">
                     {found.state === 'solo' || found.state === 'lost' ? (
                       <span className="ink3">{found.state === 'lost' ? <Exact value="–" exact="without a leader nobody counts" /> : 'only one'}</span>
-                    ) : furthest === 0n ? <span className="ink3">in sync</span> : <StateMark state="watch">{count(furthest)} entries</StateMark>}
+                    ) : furthest === 0n ? <span className="ink3">in sync</span> : <StateMark state="watch">{plural(furthest, 'entry', 'entries')}</StateMark>}
                   </td>
                 </tr>
               );

@@ -17,7 +17,10 @@ export interface Subject {
 /** A step is a minute at least, so charts are read less often than other live values. */
 const LEAST_INTERVAL_MS = 15_000;
 
-async function read({ account, stream, consumer }: Subject, query: Period): Promise<MetricHistory> {
+/** The API takes any length, not only those of the picker. */
+type Asked = Period | { range: string };
+
+async function read({ account, stream, consumer }: Subject, query: Asked): Promise<MetricHistory> {
   if (stream === undefined) {
     return body(await api.GET('/v1/accounts/{account}/metrics', { params: { path: { account }, query } }));
   }
@@ -29,7 +32,7 @@ async function read({ account, stream, consumer }: Subject, query: Period): Prom
   return body(await api.GET('/v1/accounts/{account}/metrics/streams/{stream}/consumers/{consumer}', { params }));
 }
 
-export function useHistory(subject: Subject, period: Period) {
+export function useHistory(subject: Subject, period: Asked) {
   const live = useLiveInterval();
   return useQuery({
     queryKey: ['metrics', subject, period],

@@ -32,6 +32,7 @@ interface Props {
 }
 
 const idOf = (row: MessageRow) => row.id;
+const startOf = ({ decoded, payload }: LiveMessage) => decoded?.json?.slice(0, 120) ?? preview(payload);
 
 function columnsOf(stored: boolean, zone: Zone, show: (row: MessageRow) => void): Column<MessageRow>[] {
   const time: Column<MessageRow> = {
@@ -60,12 +61,20 @@ function columnsOf(stored: boolean, zone: Zone, show: (row: MessageRow) => void)
       },
     },
     ...(stored ? [time] : []),
-    { id: 'subject', header: 'Subject', cell: ({ value }) => <SubjectChip subject={value.subject} short /> },
+    {
+      id: 'subject',
+      header: 'Subject',
+      cell: ({ value }) => (
+        <div data-payload={startOf(value)}>
+          <SubjectChip subject={value.subject} short />
+        </div>
+      ),
+    },
     {
       id: 'size',
       header: 'Size',
       className: 'num from-desk',
-      cellClassName: 'ink2',
+      cellClassName: 'ink2 nowrap',
       cell: (row) => bytes(row.value.size),
     },
     {
@@ -73,7 +82,7 @@ function columnsOf(stored: boolean, zone: Zone, show: (row: MessageRow) => void)
       header: 'Payload',
       className: 'from-desk from-wide',
       cellClassName: 'mono ink3 payload-cell',
-      cell: ({ value }) => <div className="cut">{value.decoded?.json?.slice(0, 120) ?? preview(value.payload)}</div>,
+      cell: ({ value }) => <div className="cut">{startOf(value)}</div>,
     },
   ];
 }
@@ -123,7 +132,7 @@ export function MessageSplit(props: Props) {
   );
 
   return (
-    <div className="split">
+    <div className="split messages-split">
       <div className="scroll-x">
         <DataTable
           caption={`Messages, ${newestFirst ? 'newest' : 'oldest'} first`}

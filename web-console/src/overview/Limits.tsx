@@ -4,11 +4,11 @@ import { bytes, count } from '../lib/format';
 import { LIMITS, roomUnder } from '../settings/limits-model';
 import { LevelRow } from '../ui/LevelRow';
 
-/** The account's limits, the fullest first. File storage is left to the tank. */
-export function Limits({ account, hasTank }: { account: Account; hasTank: boolean }) {
+/** The account's limits, the fullest first. */
+export function Limits({ account }: { account: Account }) {
   if (!account.usage)
     return <p className="small ink3">Usage is unknown while the broker or a region is unreachable.</p>;
-  const rows = LIMITS.filter(({ field }) => !hasTank || field !== 'js.storage_bytes').flatMap((row) => {
+  const rows = LIMITS.flatMap((row) => {
     const room = roomUnder(account, row.field);
     return room && (!['archive_bytes', 'js.memory_bytes'].includes(row.field) || room.used || room.reserved)
       ? [{ ...row, room, level: levelOf(room) }]

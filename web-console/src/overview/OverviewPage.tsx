@@ -7,7 +7,7 @@ import { useAccount, useAudit } from '../api/queries';
 import { RecentRefusals } from '../connections/RecentRefusals';
 import { ownStreams } from '../lib/account-words';
 import { useHere } from '../frame/here';
-import { fromNow, plural } from '../lib/format';
+import { bytes, fromNow, plural, rate } from '../lib/format';
 import { useNow } from '../lib/use-now';
 import { useAllowedInOrganization } from '../frame/permissions';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -16,7 +16,7 @@ import { Command } from '../ui/Copy';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { PageHead, Section } from '../ui/Page';
 import { Empty, Loading, Note, Reconnecting } from '../ui/states';
-import { AccountGauge } from './AccountGauge';
+import { Backlogs } from './Backlogs';
 import { Limits } from './Limits';
 import { Problems, WorstProblem } from './Problems';
 import { ThisMonth } from './ThisMonth';
@@ -38,7 +38,7 @@ export function OverviewPage() {
   const data = account.data;
   const changes = audit.data?.pages[0]?.data.slice(0, 6) ?? [];
   const sync = data?.sync;
-  const hasTank = overview !== undefined && overview.totals.without_leader < overview.sample.streams;
+  const totals = overview && overview.totals.without_leader < overview.sample.streams ? overview.totals : null;
   usePromptCheck(id, overview);
 
   return (
@@ -53,6 +53,11 @@ export function OverviewPage() {
                 <span>
                   {plural(ownStreams(data.usage), 'stream')}, {plural(data.usage.consumers, 'consumer')}
                   {data.usage.connections === null ? '' : `, ${plural(data.usage.connections, 'connection')}`}
+                </span>
+              ) : null}
+              {totals ? (
+                <span>
+                  {plural(totals.messages, 'message')} ({bytes(totals.bytes)}) stored{totals.in_rate === null ? '' : `, ${rate(totals.in_rate)} in`}
                 </span>
               ) : null}
               {overview ? <SampleWords sample={overview.sample} /> : null}
@@ -76,30 +81,25 @@ export function OverviewPage() {
       ) : null}
       <WorstProblem account={id} />
       {account.error && !data ? <ErrorPanel what="The account could not be read" error={asApiError(account.error)} onRetry={() => void account.refetch()} /> : null}
-      {streams.isPending ? <Loading what="flow" columns={['In', 'Stored', 'Out']} rows={4} /> : null}
       {streams.error && !streams.data ? (
         <ErrorPanel what="Streams could not be read" error={asApiError(streams.error)} safe="Clients that publish and subscribe are not affected by this page." onRetry={() => void streams.refetch()} />
       ) : null}
-      {overview ? (
-        overview.sample.streams > 0 ? (
-          <div style={{ paddingBottom: 22 }}>
-            {hasTank ? <AccountGauge id={id} account={data} overview={overview} /> : null}
-          </div>
-        ) : (
-          <Empty title="No stream yet">
-            <p className="ink2">Messages go straight to whoever listens. A stream keeps them for consumers that come later.</p>
-            <Command>nats stream add ORDERS --subjects "orders.&gt;" --defaults</Command>
-            <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account: id }}>
-              <IconPlus size={15} stroke={1.8} aria-hidden="true" />
-              Create stream
-            </GuardedLink>
-          </Empty>
-        )
+      {overview?.sample.streams === 0 ? (
+        <Empty title="No stream yet">
+          <p className="ink2">Messages go straight to whoever listens. A stream keeps them for consumers that come later.</p>
+          <Command>nats stream add ORDERS --subjects "orders.&gt;" --defaults</Command>
+          <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account: id }}>
+            <IconPlus size={15} stroke={1.8} aria-hidden="true" />
+            Create stream
+          </GuardedLink>
+        </Empty>
       ) : null}
       <div className="columns">
         <div>
           <Problems account={id} />
-          <Traffic id={id} account={data} />
+          {streams.isPending ? <Loading what="streams" columns={['Stream', 'In', 'Out']} rows={3} /> : null}
+          {overview ? <Backlogs account={id} overview={overview} /> : null}
+          <Traffic id={id} account={data ?? here.account} />
           {mayAudit ? (
             <Section
               title="Latest changes"
@@ -117,7 +117,17 @@ export function OverviewPage() {
         </div>
         <div>
           {mayBill && hasBilling ? <ThisMonth org={here.org} /> : null}
-          <Section title="Limits">{data ? <Limits account={data} hasTank={hasTank} /> : null}</Section>
+          <Section
+            title="Limits"
+            aside="this account’s part of the plan"
+            end={
+              <Link to="/orgs/$org/limits" params={{ org: here.org.id }}>
+                Plan limits
+              </Link>
+            }
+          >
+            {data ? <Limits account={data} /> : null}
+          </Section>
           <BusiestSubjects id={id} streams={overview?.busiest_streams ?? []} />
           <RecentRefusals accountId={id} />
         </div>

@@ -5,6 +5,8 @@ import type { Account } from '../api/types';
 import { useHistory } from '../history/api';
 import { Chart } from '../history/Chart';
 import { trafficChart } from '../history/specs';
+import { span } from '../lib/format';
+import { useNow } from '../lib/use-now';
 import { type Column, DataTable } from '../ui/DataTable';
 import { Listing } from '../ui/Listing';
 import { Section } from '../ui/Page';
@@ -12,14 +14,23 @@ import { rateText } from '../streams/list-parts';
 import { Intake } from '../streams/stream-columns';
 
 const MOST_BUSIEST = 5;
+const DAY_MINUTES = 1440;
+const SHORTER_MINUTES = [10, 20, 30, 60, 120, 180, 360, 720];
 
-export function Traffic({ id, account }: { id: string; account: Account | undefined }) {
-  const query = useHistory({ account: id }, { range: '24h' });
+/** The last day, or the shortest period that holds a younger account's whole life. */
+function sinceCreation(createdAt: string, now: number) {
+  const minutes = SHORTER_MINUTES.find((one) => one * 60_000 >= now - Date.parse(createdAt)) ?? DAY_MINUTES;
+  return { range: `${minutes}m`, words: span(minutes * 60_000) };
+}
+
+export function Traffic({ id, account }: { id: string; account: Account }) {
+  const { range, words } = sinceCreation(account.created_at, useNow(60_000));
+  const query = useHistory({ account: id }, { range });
   const spec = useMemo(() => trafficChart(account), [account]);
   return (
     <Section
       title="Client traffic"
-      aside="last 24 h, with core messages, requests and acks"
+      aside={`last ${words}, with core messages, requests and acks`}
       end={
         <Link to="/accounts/$account/metrics" params={{ account: id }}>
           All charts

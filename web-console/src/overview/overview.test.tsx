@@ -6,10 +6,10 @@ import { renderApp } from '../../testing/render-app';
 import { overviewOf } from '../../testing/responses/history';
 import { IDS } from '../../testing/seed';
 
-it('keeps the limit while the usage is unknown', async () => {
+it('says when the usage is unknown', async () => {
   const { api } = renderApp(`/accounts/${IDS.account}`, freightState());
   api.amend('GET', /accounts\/\w+$/, { usage: null });
-  await screen.findByText(/^Limit .*iB, usage unknown$/);
+  await screen.findByText(/^Usage is unknown while/);
 });
 
 it('lists only the advisor’s findings, and has it check when a fault is live', async () => {
@@ -27,9 +27,20 @@ it('names a stuck consumer and the storage once', async () => {
   const stuck = { ...FINDING, id: `fnd_${'f'.repeat(24)}`, kind: 'consumer_stuck', severity: 'critical' };
   api.amend('GET', /findings$/, { data: [stuck, FINDING] });
   await screen.findByText('Nothing else is urgent.');
-  await screen.findByText('File storage, all replicas');
+  await screen.findByText('File storage');
   expect(screen.getAllByText('ORDERS / billing-worker')).toHaveLength(1);
-  expect(screen.queryByText(/^(File storage|Storage)$/)).toBeNull();
+  expect(screen.queryByText('Storage')).toBeNull();
+});
+
+it.each([
+  [3, '10m'],
+  [45, '60m'],
+  [5_000, '1440m'],
+])('charts an account that is %i minutes old over %s', async (age, range) => {
+  const { api } = renderApp(`/accounts/${IDS.account}`, freightState());
+  api.amend('GET', /accounts\/\w+$/, { created_at: new Date(Date.now() - age * 60_000).toISOString() });
+  await screen.findByText('File storage');
+  await expect.poll(() => api.calls.filter((call) => call.includes('/metrics?')).at(-1)).toContain(`range=${range}`);
 });
 
 it('leads to a page that has the finding and its fix', async () => {
