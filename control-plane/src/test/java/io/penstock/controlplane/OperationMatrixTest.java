@@ -19,6 +19,7 @@ import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -210,6 +211,29 @@ class OperationMatrixTest extends ApiTest {
                     Answer answer = tenant.api().call(operation.method(), path(operation, ids), body, headers());
                     assertThat(answer.code()).as(operation.id()).isEqualTo("unknown_field");
                     assertThat(answer.text("invalid_parameters.0.field")).isEqualTo("org_id");
+                });
+    }
+
+    @Test
+    void everyPutAndPatchRefusesAMissingOrTruncatedBody() {
+        ApiClient staff = new ApiClient(base).signInAsStaff(UUID.randomUUID().toString(), "bodies@staff.test");
+        Map<String, String> known = new HashMap<>(ids);
+        known.putIfAbsent("limit", "streams");
+        assertThat(new Contract()
+                        .operations().stream()
+                                .filter(one -> Set.of("PUT", "PATCH").contains(one.method()))
+                                .filter(one -> !"uploadObject".equals(one.id())))
+                .hasSizeGreaterThan(30)
+                .allSatisfy(operation -> {
+                    ApiClient api = operation.isStaff() ? staff : tenant.api();
+                    for (String sent :
+                            Arrays.asList(null, "", "\r\n", "null", "{", "{\"name\":\"a", "{\"name\":\"a\",")) {
+                        Answer answer =
+                                api.unchecked(operation.method(), path(operation, known), sent, withEtag(headers()));
+                        assertThat(answer.status())
+                                .as(operation.id() + " " + sent + " " + answer.body())
+                                .isEqualTo(400);
+                    }
                 });
     }
 

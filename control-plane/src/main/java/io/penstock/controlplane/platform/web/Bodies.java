@@ -1,5 +1,6 @@
 package io.penstock.controlplane.platform.web;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
@@ -60,6 +61,9 @@ public class Bodies {
         } catch (JsonMappingException mapping) {
             if (mapping.getCause() instanceof StreamConstraintsException bound) {
                 throw syntax(bound);
+            }
+            if (mapping.getCause() instanceof JsonParseException malformed) {
+                throw syntax(malformed);
             }
             throw ProblemException.invalidField(
                     ErrorCode.INVALID_REQUEST, ApiJson.field(mapping), "type", reason(mapping));

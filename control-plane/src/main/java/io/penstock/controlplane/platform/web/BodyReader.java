@@ -1,5 +1,7 @@
 package io.penstock.controlplane.platform.web;
 
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.ConstrainedTo;
 import jakarta.ws.rs.RuntimeType;
 import jakarta.ws.rs.core.MediaType;
@@ -17,9 +19,11 @@ import java.lang.reflect.Type;
 @ConstrainedTo(RuntimeType.SERVER)
 public class BodyReader implements MessageBodyReader<Body<?>> {
     private final Bodies bodies;
+    private final RequestInfo request;
 
-    BodyReader(Bodies bodies) {
+    BodyReader(Bodies bodies, RequestInfo request) {
         this.bodies = bodies;
+        this.request = request;
     }
 
     @Override
@@ -36,6 +40,11 @@ public class BodyReader implements MessageBodyReader<Body<?>> {
             MultivaluedMap<String, String> headers,
             InputStream in)
             throws IOException {
-        return bodies.of(in.readAllBytes(), (Class<?>) ((ParameterizedType) generic).getActualTypeArguments()[0]);
+        byte[] bytes = in.readAllBytes();
+        // A POST may leave its body out. Read as an empty object, the missing body of a PUT would erase the resource.
+        if (bytes.length == 0 && ("PUT".equals(request.method()) || "PATCH".equals(request.method()))) {
+            throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body is missing. Send a JSON object.");
+        }
+        return bodies.of(bytes, (Class<?>) ((ParameterizedType) generic).getActualTypeArguments()[0]);
     }
 }
