@@ -8,6 +8,7 @@ import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,8 +17,10 @@ final class MessageFilter implements Browser.Filter {
     static final int MAX_TEXT_CHARACTERS = 256;
     private static final int MAX_REASON_CHARACTERS = 300;
 
-    /** How some JSON writers spell characters outside ASCII. */
-    private static final Pattern ESCAPE = Pattern.compile("\\\\u(?!00[0-7])(\\p{XDigit}{4})");
+    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|([\"\\\\/bfnrt]))");
+
+    /** Envelopes often carry JSON as a string, which escapes it twice. */
+    private static final int MAX_ESCAPINGS = 2;
 
     /** In lower case; empty for any. */
     private final String text;
@@ -92,15 +95,21 @@ final class MessageFilter implements Browser.Filter {
     }
 
     private boolean hasText(String part) {
-        return part.toLowerCase(Locale.ROOT).contains(text)
-                || (part.contains("\\u")
-                        && unescape(part).toLowerCase(Locale.ROOT).contains(text));
+        String spelling = part;
+        for (int undone = 0; !spelling.toLowerCase(Locale.ROOT).contains(text); undone++) {
+            if (undone == MAX_ESCAPINGS || spelling.indexOf('\\') < 0) {
+                return false;
+            }
+            spelling = JSON_ESCAPE.matcher(spelling).replaceAll(found -> Matcher.quoteReplacement(unescape(found)));
+        }
+        return true;
     }
 
-    private static String unescape(String json) {
-        return ESCAPE.matcher(json)
-                .replaceAll(
-                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+    private static String unescape(MatchResult escape) {
+        if (escape.group(1) != null) {
+            return Character.toString(Integer.parseInt(escape.group(1), 16));
+        }
+        return "/".equals(escape.group(2)) ? "/" : escape.group().translateEscapes();
     }
 
     /** How often the expression gave neither true nor false. */

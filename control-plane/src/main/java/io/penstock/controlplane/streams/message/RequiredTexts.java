@@ -18,12 +18,15 @@ final class RequiredTexts {
     /** Characters that JSON writes as they are, or as a Unicode escape. */
     private static final Pattern PLAIN = Pattern.compile("[ !#-.0-\\[\\]-~]+");
 
+    /** Characters that JSON may also write as a backslash and one more character. */
+    private static final Pattern SHORT_ESCAPED = Pattern.compile("[\"/\\\\\\p{Cntrl}]");
+
     private static final Set<String> SEARCHES = Set.of("contains", "startsWith", "endsWith");
     private static final Set<String> TEXTUAL = Set.of("json", "text", "subject", "headers");
 
     private RequiredTexts() {}
 
-    /** For a plain search: its longest part in which only ASCII letters have a case. */
+    /** For a plain search: its longest part in which only ASCII letters have a case, and how an escape in it would begin. */
     static List<String> of(String text) {
         StringBuilder marked = new StringBuilder();
         text.codePoints().forEach(c -> marked.appendCodePoint(c < 0x80 || isCaseless(c) ? c : 0));
@@ -32,12 +35,15 @@ final class RequiredTexts {
             longest = part.length() > longest.length() ? part : longest;
         }
         boolean ascii = longest.chars().allMatch(c -> c < 0x80);
-        int characters = Math.min(longest.codePointCount(0, longest.length()), ascii ? MAX_CHARACTERS : 16);
+        int characters = Math.min(longest.codePointCount(0, longest.length()), ascii ? MAX_CHARACTERS : 15);
         String part = longest.substring(0, longest.offsetByCodePoints(0, characters));
         if (part.isEmpty()) {
             return List.of();
         }
-        return ascii ? List.of(part) : List.of(part, "\\u");
+        if (SHORT_ESCAPED.matcher(part).find()) {
+            return List.of(part, "\\");
+        }
+        return List.of(part, ascii ? "\\u00" : "\\u");
     }
 
     private static boolean isCaseless(int c) {

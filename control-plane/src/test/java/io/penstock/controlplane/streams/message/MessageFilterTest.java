@@ -55,6 +55,22 @@ class MessageFilterTest {
     }
 
     @Test
+    void textIsFoundHoweverJsonEscapesIt() {
+        assertThat(finds("at&t", null, "{\"firm\":\"AT\\u0026T\"}")).isTrue();
+        assertThat(finds("<b>", null, "\"\\u003Cb\\u003E\"")).isTrue();
+        assertThat(finds("https://a/b", null, "\"https:\\/\\/a\\/b\"")).isTrue();
+        assertThat(finds("say \"hi\"", null, "\"say \\\"hi\\\"\"")).isTrue();
+        assertThat(finds("C:\\new", null, "\"C:\\\\new\"")).isTrue();
+        assertThat(finds("a\tb", null, "\"a\\tb\"")).isTrue();
+        assertThat(finds("AB-7", null, ORDER)).isTrue();
+        assertThat(finds("😀".repeat(20), null, "\\ud83d\\ude00".repeat(20))).isTrue();
+        assertThat(finds("AT&T", null, "{\"body\":\"{\\\"firm\\\":\\\"AT\\\\u0026T\\\"}\"}"))
+                .isTrue();
+        assertThat(finds("AT\\u0026T", null, "\"AT\\u0026T\"")).isTrue();
+        assertThat(finds("AT&T", null, "\"AT\\u0027T\\x\\")).isFalse();
+    }
+
+    @Test
     void expressionsSeeEveryPartOfAMessage() {
         assertThat(List.of(
                         "json.total > 100 && headers['X-Tenant'] == 'Acme'",
