@@ -11,6 +11,7 @@ other_components() {
   printf 'pkg:maven/org.keycloak/keycloak-quarkus-dist@%s?type=zip\tApache-2.0\n' "$(pom_value keycloak.version)"
   printf 'pkg:generic/postgresql@%s\tPostgreSQL\n' "$(pom_value "postgres-$ARCH.version" | cut -d. -f1,2)"
   printf 'pkg:generic/postgresql-client@%s\tPostgreSQL\n' "$POSTGRES_CLIENT_VERSION"
+  printf 'pkg:deb/debian/fonts-wqy-microhei@0.2.0-beta-3.1\tApache-2.0\n'
   # The modules that were linked into the provider.
   "$GO" version -m "$1" | awk 'NR == 1 { print "pkg:golang/stdlib@" substr($NF, 3) "\tBSD-3-Clause" } $1 == "dep" { print "pkg:golang/" $2 "@" $3 "\t" }'
   for package in $({ [ "$BASE" != scratch ] || system_packages; postgres_client_files | debian_packages_of; } | sort -u); do

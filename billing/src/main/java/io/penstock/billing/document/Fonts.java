@@ -22,12 +22,15 @@ import org.apache.pdfbox.pdmodel.font.PDFontDescriptor;
 
 /** The fonts of the PDF, and which characters they can print. */
 final class Fonts {
-    private static final String SHIPPED = "/net/sf/jasperreports/fonts/dejavu/";
+    private static final String DEJAVU = "/net/sf/jasperreports/fonts/dejavu/";
 
-    final byte[] regular = shipped("DejaVuSans.ttf");
-    final byte[] bold = shipped("DejaVuSans-Bold.ttf");
+    final byte[] regular = dejaVu("DejaVuSans.ttf");
+    final byte[] bold = dejaVu("DejaVuSans-Bold.ttf");
 
-    /** The operator's font for characters that DejaVu lacks; null if there is none. */
+    /** For Chinese, Japanese and Korean. It has no bold face. */
+    final byte[] eastAsian = resource("/fonts/wqy-microhei.ttf");
+
+    /** The operator's font, which is tried between DejaVu and the East Asian one; null if there is none. */
     final byte[] fallback;
 
     private final BitSet printable;
@@ -36,6 +39,7 @@ final class Fonts {
         try {
             printable = characters(regular);
             printable.and(characters(bold));
+            printable.or(characters(eastAsian));
             fallback = fallbackFile.isPresent() ? Files.readAllBytes(fallbackFile.get()) : null;
             if (fallback != null) {
                 printable.or(characters(fallback));
@@ -62,7 +66,7 @@ final class Fonts {
     static void ignoreSystemFonts() {
         TrueTypeFont font;
         try {
-            font = new TTFParser().parse(new RandomAccessReadBuffer(shipped("DejaVuSans.ttf")));
+            font = new TTFParser().parse(new RandomAccessReadBuffer(dejaVu("DejaVuSans.ttf")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -95,8 +99,12 @@ final class Fonts {
         return characters;
     }
 
-    private static byte[] shipped(String name) {
-        try (InputStream in = Fonts.class.getResourceAsStream(SHIPPED + name)) {
+    private static byte[] dejaVu(String name) {
+        return resource(DEJAVU + name);
+    }
+
+    private static byte[] resource(String name) {
+        try (InputStream in = Fonts.class.getResourceAsStream(name)) {
             return Objects.requireNonNull(in, name).readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -16,7 +16,8 @@ final class InvoicePage {
             @page { size: A4; margin: 18mm 18mm 22mm;
               @bottom-left { content: element(number); }
               @bottom-right { content: 'Page ' counter(page) ' of ' counter(pages); font: 8pt main; color: #555; } }
-            body { font-family: main, fallback; font-size: 9pt; line-height: 1.4; margin: 0; word-wrap: break-word; }
+            body { font-family: main, fallback, east-asian; font-size: 9pt; line-height: 1.4; margin: 0;
+              word-wrap: break-word; }
             h1 { font-size: 17pt; margin: 0 0 7mm; }
             table { width: 100%; border-spacing: 0; table-layout: fixed; margin-bottom: 6mm; }
             td, th { vertical-align: top; text-align: left; padding: 0 3mm 0 0; }

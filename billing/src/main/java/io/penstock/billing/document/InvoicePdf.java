@@ -32,6 +32,7 @@ final class InvoicePdf {
                         (uri, type) -> false, ExternalResourceControlPriority.RUN_BEFORE_RESOLVING_URI)
                 .useFont(() -> new ByteArrayInputStream(fonts.regular), "main", 400, FontStyle.NORMAL, true)
                 .useFont(() -> new ByteArrayInputStream(fonts.bold), "main", 700, FontStyle.NORMAL, true)
+                .useFont(() -> new ByteArrayInputStream(fonts.eastAsian), "east-asian")
                 .withProducer("Penstock")
                 .toStream(out);
         if (fonts.fallback != null) {

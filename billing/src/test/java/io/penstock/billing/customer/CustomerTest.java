@@ -116,14 +116,15 @@ class CustomerTest extends BillingTest {
         Org org = newOrg();
         String path = org.path("/billing-profile");
         for (String field : List.of("legal_name", "address_line1", "city", "po_number")) {
-            assertThat(api().put(path, "{\"" + field + "\":\"株式会社\"}")
+            assertThat(api().put(path, "{\"" + field + "\":\"บริษัท\"}")
                             .expect(422)
                             .get("detail")
                             .asText())
-                    .contains(field, "株", "Latin letters");
+                    .contains(field, "บ", "Latin letters");
         }
-        transactions.change(org.id(), () -> sql.update("update customer set legal_name = '株式会社', tax_id = 'DE123'"));
-        api().put(path, "{\"legal_name\":\"株式会社\",\"tax_id\":\"DE123\",\"city\":\"Tōkyō\"}")
+        transactions.change(org.id(), () -> sql.update("update customer set legal_name = 'บริษัท', tax_id = 'DE123'"));
+        api().put(path, "{\"legal_name\":\"บริษัท\",\"tax_id\":\"DE123\",\"city\":\"Tōkyō\"}")
                 .expect(200);
+        api().put(path, "{\"legal_name\":\"株式会社　髙島\",\"city\":\"서울\"}").expect(200);
     }
 }

@@ -63,9 +63,24 @@ class RenderingTest {
     }
 
     @Test
+    void printsChineseJapaneseAndKoreanNamesAndEmbedsOnlyTheirGlyphs() throws IOException {
+        for (String name : List.of("深圳市鹏城科技（集团）", "臺灣範例股份有限公司", "㈱髙﨑サンプル・ﾃｯｸ", "주식회사 한빛")) {
+            byte[] pdf = PDF.render(invoice(name, "JPY", 1), null);
+            assertThat(text(pdf)).contains(name).doesNotContain("#", "U+");
+            assertThat(pdf.length).isLessThan(100_000);
+        }
+    }
+
+    @Test
+    void aLongNameWithoutSpacesStaysWhole() throws IOException {
+        String text = text(PDF.render(invoice("株".repeat(200), "JPY", 1), null));
+        assertThat(text.chars().filter(c -> c == '株').count()).isEqualTo(200);
+    }
+
+    @Test
     void aCharacterThatCannotBePrintedIsShownByItsNumber() throws IOException {
-        assertThat(text(PDF.render(invoice("日 א Zo\u0301e", "EUR", 1), null)))
-                .contains("[U+65E5] [U+05D0] Zóe", "Unicode number")
+        assertThat(text(PDF.render(invoice("ก א Zo\u0301e", "EUR", 1), null)))
+                .contains("[U+0E01] [U+05D0] Zóe", "Unicode number")
                 .doesNotContain("#");
     }
 
