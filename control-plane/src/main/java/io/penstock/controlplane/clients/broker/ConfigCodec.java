@@ -7,12 +7,11 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.platform.web.TimeText;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
 import java.math.BigInteger;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ public final class ConfigCodec {
         /** A string in the API, an unsigned 64-bit number in the broker. */
         record Sequence() implements Kind {}
 
-        /** A time of RFC 3339. */
+        /** A time, which the broker gets in RFC 3339. */
         record Time() implements Kind {}
 
         /** A map of texts. */
@@ -152,14 +151,11 @@ public final class ConfigCodec {
     }
 
     private static JsonNode time(JsonNode given) {
-        try {
-            return given.isTextual()
-                    ? TextNode.valueOf(
-                            OffsetDateTime.parse(given.asText()).toInstant().toString())
-                    : null;
-        } catch (DateTimeParseException malformed) {
-            return null;
-        }
+        return (given.isNumber() && Double.isFinite(given.asDouble())
+                        ? TimeText.ofUnix(given.decimalValue())
+                        : TimeText.parse(given.asText()))
+                .map(time -> TextNode.valueOf(time.toString()))
+                .orElse(null);
     }
 
     private static boolean isTextMap(JsonNode given) {
@@ -182,7 +178,7 @@ public final class ConfigCodec {
             case Kind.Flag() -> "true or false";
             case Kind.Span() -> "a duration such as \"90s\", \"15m\" or \"72h\"";
             case Kind.Sequence() -> "a sequence as a string of digits";
-            case Kind.Time() -> "a time such as 2026-11-30T09:00:00Z";
+            case Kind.Time() -> TimeText.RULE;
             case Kind.TextMap() -> "an object of texts";
             case Kind.Group group -> "an object";
             case Kind.Many many -> "a list of at most 1000";

@@ -1,34 +1,27 @@
 package io.penstock.controlplane.commerce.billingapi;
 
+import io.penstock.controlplane.platform.web.TimeText;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
-/** Reads the times of billing requests. */
+/** Reads the times of billing and history requests, which may also be dates. */
 public final class Times {
     /** Why {@link #parse} found no time. */
-    public static final String RULE = "must be a time such as 2026-12-01T09:00:00Z, or a date such as 2026-12-01";
-
-    private static final Pattern YEAR_FIRST = Pattern.compile("[12][0-9]{3}-.*");
+    public static final String RULE =
+            "must be a time such as 2026-12-01T09:00:00Z, a date such as 2026-12-01, or a Unix timestamp";
 
     private Times() {}
 
     /** A date stands for its start in UTC. */
     public static Optional<Instant> parse(String text) {
-        if (!YEAR_FIRST.matcher(text).matches()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    text.contains(":")
-                            ? OffsetDateTime.parse(text).toInstant()
-                            : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant());
-        } catch (DateTimeParseException malformed) {
-            return Optional.empty();
-        }
+        return TimeText.inQuery(text)
+                .or(() -> TimeText.parse(text + "T00:00:00Z"))
+                .filter(Times::isInRange);
+    }
+
+    private static boolean isInRange(Instant time) {
+        int year = time.atOffset(ZoneOffset.UTC).getYear();
+        return year >= 1000 && year < 3000;
     }
 }

@@ -15,6 +15,7 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.TimeText;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -26,7 +27,6 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -192,16 +192,9 @@ public class AuditResource {
         if (value == null) {
             return;
         }
-        try {
-            Instant time = Instant.parse(value);
-            if (value.startsWith("+") || value.startsWith("-")) {
-                throw ProblemException.invalidQuery(name, "the year must have four digits");
-            }
-            parameters.put(key, time);
-            query.append(" and ").append(condition);
-        } catch (DateTimeParseException malformed) {
-            throw ProblemException.invalidQuery(name, "must be a time such as 2026-11-30T09:00:00Z");
-        }
+        parameters.put(
+                key, TimeText.inQuery(value).orElseThrow(() -> ProblemException.invalidQuery(name, TimeText.RULE)));
+        query.append(" and ").append(condition);
     }
 
     private AuditEvent view(AuditEntity row) {

@@ -1,13 +1,12 @@
 package io.penstock.controlplane.streams.message;
 
+import io.penstock.controlplane.platform.web.TimeText;
 import io.penstock.controlplane.streams.stream.Browser;
 import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.core.MultivaluedMap;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 
 /**
  * The query parameters that choose messages of a stream.
@@ -45,12 +44,8 @@ record MessageQuery(String subject, MessageFilter filter, boolean lastPerSubject
     }
 
     private static Instant time(String given) {
-        try {
-            // The plus of an offset arrives as a space unless the client encoded it.
-            Instant time = OffsetDateTime.parse(given.strip().replace(' ', '+')).toInstant();
-            return time.isAfter(LATEST) ? LATEST : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
-        } catch (DateTimeParseException malformed) {
-            throw ProblemException.invalidQuery("start_time", "a time with its offset, such as 2026-03-01T09:00:00Z");
-        }
+        Instant time =
+                TimeText.inQuery(given).orElseThrow(() -> ProblemException.invalidQuery("start_time", TimeText.RULE));
+        return time.isAfter(LATEST) ? LATEST : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
     }
 }

@@ -37,8 +37,24 @@ class RequestTimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'2026-11-30T09:00:00Z'", "' 2026-11-30T14:30:00+05:30 '", "1796029200", "'1796029200'"})
-    void readsTimesWithAZoneAndSecondsSince1970(String time) {
+    @ValueSource(
+            strings = {
+                "'2026-11-30T09:00:00Z'",
+                "' 2026-11-30T14:30:00+05:30 '",
+                "'2026-11-30 09:00:00Z'",
+                "'2026-11-30 10:00:00+01'",
+                "'2026-11-30 04:00:00.000 -0500'",
+                "'2026-11-30 09:00 UTC'",
+                "'2026-11-30t09:00:00z'",
+                "'2026-11-30 09:00:00 +0000 UTC'",
+                "1796029200",
+                "'1796029200'",
+                "1.7960292e9",
+                "1796029200000",
+                "'1796029200000000'",
+                "1796029200000000000"
+            })
+    void readsTimesWithAZoneAndUnixTimestampsOfAnyUnit(String time) {
         Instant expected = Instant.parse("2026-11-30T09:00:00Z");
         assertThat(read(time, Timed.class).time()).isEqualTo(expected);
         assertThat(read(time, ResetRequest.class).time()).isEqualTo(expected);
@@ -50,8 +66,15 @@ class RequestTimesTest {
                 "'20261130'",
                 "'2026'",
                 "-3600",
-                "1796029200000",
+                "179602920",
+                "17960292000",
+                "179602920000",
+                "'20261130090000'",
                 "1e30",
+                "1e-999999999",
+                "'2026-11-30 09:00:00'",
+                "'2026-11-30 09:00 10:00'",
+                "'2026-02-30 09:00:00Z'",
                 "'2026-11-30T09:00:00'",
                 "'2026-11-30'",
                 "true",
@@ -60,6 +83,19 @@ class RequestTimesTest {
     void refusesWhatItWouldMisread(String time) {
         assertRefused(time, Timed.class);
         assertRefused(time, ResetRequest.class);
+    }
+
+    @Test
+    void keepsEveryDigitOfATimestamp() {
+        assertThat(read("1796029200123456789", Timed.class).time()).isEqualTo("2026-11-30T09:00:00.123456789Z");
+        assertThat(read("1796029200.123456789", Timed.class).time()).isEqualTo("2026-11-30T09:00:00.123456789Z");
+        assertThat(read("1796029200123", Timed.class).time()).isEqualTo("2026-11-30T09:00:00.123Z");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2026-11-30 10:00:00 01:00", "2026-11-30 10:00:00.000  0100", "2026-11-30 09:00:00Z"})
+    void aQueryMayHaveLostThePlusOfItsOffset(String time) {
+        assertThat(TimeText.inQuery(time)).contains(Instant.parse("2026-11-30T09:00:00Z"));
     }
 
     @Test
