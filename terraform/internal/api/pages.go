@@ -19,7 +19,9 @@ func (c *Client) Pages(ctx context.Context, path string, query url.Values) iter.
 		if asked == nil {
 			asked = url.Values{}
 		}
-		asked.Set("page[size]", strconv.Itoa(pageSize))
+		if !asked.Has("page[size]") {
+			asked.Set("page[size]", strconv.Itoa(pageSize))
+		}
 		for {
 			page, err := c.Get(ctx, path, asked)
 			if err != nil {

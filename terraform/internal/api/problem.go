@@ -59,6 +59,22 @@ func (p *Problem) Error() string {
 	return out.String()
 }
 
+// Number gives a numeric parameter, or 0.
+func (p *Problem) Number(param string) int {
+	number, _ := p.Params[param].(float64)
+	return int(number)
+}
+
+// Fields lists the top-level fields of the request that were refused.
+func (p *Problem) Fields() []string {
+	var fields []string
+	for _, invalid := range p.Invalid {
+		field, _, _ := strings.Cut(strings.ReplaceAll(invalid.Field, "[", "."), ".")
+		fields = append(fields, field)
+	}
+	return fields
+}
+
 // CodeOf gives the API's code of an error, or "" for another error.
 func CodeOf(err error) string {
 	var problem *Problem

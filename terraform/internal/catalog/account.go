@@ -23,6 +23,7 @@ var Account = &engine.Kind{
 	Validate: validateAccount,
 	Plan:     planAccount,
 	Amend:    amendAccount,
+	Stalls:   accountStalls,
 	Contents: []engine.Content{
 		{Title: "Streams", Path: "/v1/accounts/{id}/streams", Field: "name"},
 		{Title: "KV buckets", Path: "/v1/accounts/{id}/kv", Field: "name"},
@@ -65,7 +66,7 @@ var Account = &engine.Kind{
 }
 
 func limits() kind.Attr {
-	return kind.Attr{Name: "limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Limits; -1 is unlimited. One below what is in use is refused at plan time", Attrs: serverDefaults(
+	return kind.Attr{Name: "limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Limits; -1 is unlimited. One below what is in use is refused, unless the same apply frees enough", Attrs: serverDefaults(
 		number("connections", "Client connections at a time"),
 		number("leaf_nodes", "Leaf node connections at a time"),
 		number("subscriptions", "Subscriptions at a time"),

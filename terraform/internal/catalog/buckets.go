@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -31,7 +32,9 @@ var KvBucket = &engine.Kind{
 	Shape:        tidy,
 	Plan:         planKvBucket,
 	Amend:        amendStorage,
-	GuardDestroy: guardBucket("kv", "values"),
+	GuardDestroy: guardKvBucket,
+	Stalls:       storageStalls,
+	Frees:        freesAccount,
 	GuardReplace: guardName,
 	Contents:     []engine.Content{{Title: "Keys", Path: "/v1/accounts/{account}/kv/{name}/entries", Field: "key"}, consumersOf("KV_{name}")},
 	Attrs: bucketAttrs("kv bucket", kvBucketFields, []kind.Attr{
@@ -62,7 +65,9 @@ var ObjectBucket = &engine.Kind{
 	Shape:        tidy,
 	Plan:         planBucket,
 	Amend:        amendStorage,
-	GuardDestroy: guardBucket("objects", "bytes"),
+	GuardDestroy: guardObjectBucket,
+	Stalls:       storageStalls,
+	Frees:        freesAccount,
 	GuardReplace: guardName,
 	Contents:     []engine.Content{{Title: "Objects", Path: "/v1/accounts/{account}/objects/{name}/items", Field: "name"}, consumersOf("OBJ_{name}")},
 	Attrs:        append(bucketAttrs("object bucket", objectBucketFields, nil), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
@@ -107,25 +112,76 @@ func planBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 	return planStorage(ctx, env, step)
 }
 
-func guardBucket(segment, counter string) func(context.Context, *engine.Env, kind.Values) error {
-	return func(ctx context.Context, env *engine.Env, state kind.Values) error {
-		if state["force_destroy"] == true {
-			return nil
-		}
-		path, err := engine.Expand("/v1/accounts/{account}/"+segment+"/{name}", state)
-		if err != nil {
-			return err
-		}
-		bucket, err := env.Client.Get(ctx, path, nil)
-		if api.IsGone(err) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if held := fmt.Sprint(bucket[counter]); held != "0" && bucket[counter] != nil {
-			return fmt.Errorf("bucket %v holds %s %s. To delete it all the same set force_destroy = true and apply; only then destroy it", state["id"], held, counter)
-		}
-		return nil
+const forceBucket = "To delete it all the same set force_destroy = true and apply; only then destroy it"
+
+// filledBucket returns a bucket whose contents stop a destroy, or nil.
+func filledBucket(ctx context.Context, env *engine.Env, state kind.Values, path, counter string) (api.Object, error) {
+	if state["force_destroy"] == true {
+		return nil, nil
 	}
+	bucket, err := read(ctx, env, path, state)
+	if api.IsGone(err) || (err == nil && (bucket[counter] == nil || fmt.Sprint(bucket[counter]) == "0")) {
+		return nil, nil
+	}
+	return bucket, err
+}
+
+func guardObjectBucket(ctx context.Context, env *engine.Env, state kind.Values) error {
+	bucket, err := filledBucket(ctx, env, state, "/v1/accounts/{account}/objects/{name}", "bytes")
+	if bucket == nil {
+		return err
+	}
+	return fmt.Errorf("bucket %v holds %v bytes. %s", state["id"], bucket["bytes"], forceBucket)
+}
+
+// guardKvBucket lets a bucket go with the entries that this run destroys. Its count of values includes their delete markers.
+func guardKvBucket(ctx context.Context, env *engine.Env, state kind.Values) error {
+	bucket, err := filledBucket(ctx, env, state, "/v1/accounts/{account}/kv/{name}", "values")
+	if bucket == nil {
+		return err
+	}
+	// A copy may keep its values under the origin's subjects, where the list of keys does not find them.
+	if bucket["mirror"] != nil || filled(bucket, "sources") {
+		return fmt.Errorf("bucket %v holds %v values. %s", state["id"], bucket["values"], forceBucket)
+	}
+	path, err := engine.Expand("/v1/accounts/{account}/kv/{name}/entries", state)
+	if err != nil {
+		return err
+	}
+	for entry, err := range env.Client.Pages(ctx, path, nil) {
+		if err != nil {
+			return err
+		}
+		if key := api.Text(entry, "key"); !env.PlansToDestroy(entryKey(state, key)) {
+			return engine.Occupiedf("bucket %v holds %v values, among them the key %q. %s", state["id"], bucket["values"], key, forceBucket)
+		}
+	}
+	if state["delete_permanently"] == true {
+		return guardHistory(ctx, env, state)
+	}
+	return nil
+}
+
+// guardHistory refuses to lose for good the earlier values of keys that were deleted outside this run.
+func guardHistory(ctx context.Context, env *engine.Env, state kind.Values) error {
+	path, err := engine.Expand(streamPath(state)+"/subjects", state)
+	if err != nil {
+		return err
+	}
+	for subject, err := range env.Client.Pages(ctx, path, nil) {
+		if err != nil {
+			return err
+		}
+		key := strings.TrimPrefix(api.Text(subject, "subject"), "$KV."+textOf(state, "name")+".")
+		if own := entryKey(state, key); fmt.Sprint(subject["messages"]) != "1" && !env.PlansToDestroy(own) && !env.HasDestroyed(own) {
+			return engine.Occupiedf("bucket %v holds earlier values of the key %q. %s", state["id"], key, forceBucket)
+		}
+	}
+	return nil
+}
+
+// entryKey is KvEntry.Key, which the bucket cannot call without an initialisation cycle.
+func entryKey(bucket kind.Values, key string) string {
+	entry := engine.Kind{Name: entryName, Item: entryItem, ByName: true}
+	return entry.Key(kind.Values{"account": bucket["account"], "bucket": bucket["name"], "key": key})
 }

@@ -21,8 +21,15 @@ func planAccount(_ context.Context, env *engine.Env, step *engine.PlanStep) erro
 	if planned, ok := body["limits"].(api.Object); ok && err == nil {
 		env.Note("limits of "+id, planned)
 	}
+	body, err = kind.Body([]kind.Attr{limits()}, step.Config)
+	if configured, ok := body["limits"].(api.Object); ok && err == nil {
+		env.Note("configured limits of "+id, configured)
+	}
 	return nil
 }
+
+// freesAccount lets a lower limit of the account wait for the streams and buckets that shrink with it.
+func freesAccount(state, _ kind.Values) []string { return []string{textOf(state, "account")} }
 
 // keepOneStreamLimit plans the default `jetstream` limits where the last tier is taken back: an account has one or the other.
 func keepOneStreamLimit(step *engine.PlanStep) {
@@ -37,18 +44,26 @@ func keepOneStreamLimit(step *engine.PlanStep) {
 	planned["jetstream"] = defaults
 }
 
-// underCeiling refuses in the plan what the account's limits would refuse in the apply. An account whose limits are raised by the
-// same plan counts with the new ones, where it is referred to.
+// underCeiling refuses a size above the limits that this plan configures for the account. Other limits only warn, because a
+// resource that is planned later or an upgrade may raise them.
 func underCeiling(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	account, _ := step.Plan["account"].(string)
 	if account == "" || env.Ready() != nil || !raises(step) {
 		return nil
 	}
-	given, err := limitsOf(ctx, env, account)
-	if err != nil || given == nil {
-		// The apply says what is wrong with the account itself.
-		return nil
+	configured, _ := env.Noted("configured limits of " + account).(api.Object)
+	if err := overLimits(step, account, configured); err != nil {
+		return err
 	}
+	// The apply says what is wrong with the account itself.
+	present, _ := limitsOf(ctx, env, account)
+	if err := overLimits(step, account, present); err != nil {
+		step.Warnings = append(step.Warnings, fmt.Sprintf("The apply fails at %v unless this plan raises the limit: %v.", step.Plan["name"], err))
+	}
+	return nil
+}
+
+func overLimits(step *engine.PlanStep, account string, given api.Object) error {
 	group, _ := given["jetstream"].(api.Object)
 	if group == nil {
 		tiers, _ := given["tiers"].(api.Object)
@@ -69,8 +84,10 @@ func raises(step *engine.PlanStep) bool {
 }
 
 func limitsOf(ctx context.Context, env *engine.Env, account string) (api.Object, error) {
-	if planned, ok := env.Noted("limits of " + account).(api.Object); ok {
-		return planned, nil
+	for _, note := range []string{"limits of ", "stored limits of "} {
+		if noted, ok := env.Noted(note + account).(api.Object); ok {
+			return noted, nil
+		}
 	}
 	path, err := engine.Expand("/v1/accounts/{account}", kind.Values{"account": account})
 	if err != nil {
@@ -81,7 +98,7 @@ func limitsOf(ctx context.Context, env *engine.Env, account string) (api.Object,
 		return nil, err
 	}
 	given, _ := object["limits"].(api.Object)
-	env.Note("limits of "+account, given)
+	env.Note("stored limits of "+account, given)
 	return given, nil
 }
 

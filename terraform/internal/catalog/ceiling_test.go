@@ -18,8 +18,10 @@ func TestMaxBytesIsHeldAgainstTheTierAndStorageOfItsStream(t *testing.T) {
 	}{{nil, "file", 900}, {int64(1), "memory", 0}, {int64(3), "file", 300}, {int64(3), "memory", 50}} {
 		for bytes, fits := range map[int]bool{each.most: true, each.most + 1: false} {
 			plan := kind.Values{"account": "a", "num_replicas": each.replicas, "storage": each.storage, "max_bytes": fmt.Sprint(bytes)}
-			if err := underCeiling(t.Context(), env, &engine.PlanStep{Kind: Stream, Config: plan, Plan: plan}); (err == nil) != fits {
-				t.Errorf("%v: %v", plan, err)
+			step := &engine.PlanStep{Kind: Stream, Config: plan, Plan: plan}
+			// The account is not part of the plan so far, so its limits only warn.
+			if err := underCeiling(t.Context(), env, step); err != nil || (len(step.Warnings) == 0) != fits {
+				t.Errorf("%v: %v, %v", plan, err, step.Warnings)
 			}
 		}
 	}

@@ -35,6 +35,7 @@ var Connector = &engine.Kind{
 	Create:   createConnector,
 	Amend:    amendConnector,
 	AmendOn:  secretsVersion,
+	Related:  []string{"stream", "dead_letter_subject", "subject_prefix", "filter_subjects"},
 	Attrs: append([]kind.Attr{
 		id("`conn_…`"),
 		account(kind.Refused, "connector"),

@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
@@ -13,6 +14,9 @@ import (
 )
 
 const copyConsumer = "What was acknowledged so far would be forgotten. Add another consumer, let the old one run dry, switch clients; or set on_immutable_change = \"recreate\" to start anew, or \"reset\" to go on after the last message up to which all were acknowledged."
+
+// ofConnector matches the consumers that connectors create.
+var ofConnector = regexp.MustCompile(`^connector-conn_[0-9A-Z]{26}(-reset)?$`)
 
 // Consumer is a position in a stream.
 var Consumer = &engine.Kind{
@@ -34,6 +38,12 @@ var Consumer = &engine.Kind{
 	Plan:     planConsumer,
 	Amend:    amendManaged,
 	Change:   changeConsumer,
+	Owned:    func(consumer api.Object) bool { return ofConnector.MatchString(api.Text(consumer, "name")) },
+	Exclusive: engine.Exclusive{Attrs: []string{"filter_subject", "filter_subjects"},
+		Caveat: "A consumer continues after its last delivery, so it does not get older jobs of a subject that it takes over. Let those finish first."},
+	Frees: func(state, _ kind.Values) []string {
+		return []string{Stream.Key(kind.Values{"account": state["account"], "name": state["stream"]})}
+	},
 	Attrs: slices.Concat([]kind.Attr{
 		{Name: "id", Type: kind.String, Mode: kind.Computed, Doc: "`<account id>/<stream>/<name>`"},
 		account(kind.Refused, "consumer"),

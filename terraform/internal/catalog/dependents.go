@@ -24,6 +24,12 @@ func notDefaultQueue(_ kind.Values, object api.Object) bool {
 
 var builtInGroup = regexp.MustCompile(`^(default|(edge-sites|mqtt-devices)(-\d+)?)$`)
 
+// isSiteOrDevice recognises the user of an edge site or MQTT device by the group that the API creates for those.
+func isSiteOrDevice(user api.Object) bool {
+	group := api.Text(user, "signing_key_group_name")
+	return group != "default" && builtInGroup.MatchString(group)
+}
+
 // notBuiltIn leaves out the signing key groups that the API creates by itself.
 func notBuiltIn(_ kind.Values, object api.Object) bool {
 	return !builtInGroup.MatchString(api.Text(object, "name"))

@@ -19,6 +19,7 @@ var EdgeSite = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "EdgeSiteCreate", PatchSchema: "EdgeSitePatch", ObjectSchema: "EdgeSite",
 	DryRun:  true,
+	Stalls:  edgeSiteStalls,
 	Example: "such as acme/prod/orders/cologne",
 	Attrs: append([]kind.Attr{
 		id("`edge_…`"),

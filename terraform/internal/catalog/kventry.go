@@ -16,12 +16,17 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
+const (
+	entryName = "kv_entry"
+	entryItem = "/v1/accounts/{account}/kv/{bucket}/entries/{key}"
+)
+
 // KvEntry is one key of a bucket.
 var KvEntry = &engine.Kind{
-	Name:         "kv_entry",
+	Name:         entryName,
 	Doc:          "A key of a KV bucket with its value. It is changed only from the revision that the plan saw.",
 	Collection:   "/v1/accounts/{account}/kv/{bucket}/entries",
-	Item:         "/v1/accounts/{account}/kv/{bucket}/entries/{key}",
+	Item:         entryItem,
 	Parent:       KvBucket,
 	ParentAttr:   "bucket",
 	ByName:       true,
@@ -163,6 +168,6 @@ func removeEntry(ctx context.Context, env *engine.Env, state kind.Values, etag s
 }
 
 func entryPath(values kind.Values) string {
-	path, _ := engine.Expand("/v1/accounts/{account}/kv/{bucket}/entries/{key}", values)
+	path, _ := engine.Expand(entryItem, values)
 	return path
 }

@@ -50,9 +50,14 @@ func changeConsumer(ctx context.Context, env *engine.Env, k *engine.Kind, state,
 	if err = k.DeleteItem(ctx, env, state, etag); err != nil {
 		return nil, err
 	}
-	made, err := k.Post(ctx, env, plan, body)
+	var made *api.Answer
+	err = k.Patiently(ctx, env, false, func() (err error) {
+		made, err = k.Post(ctx, env, plan, body)
+		return err
+	})
+	// The causes are not wrapped from here on, so that the whole change is never repeated.
 	if err != nil {
-		return nil, fmt.Errorf("the consumer was deleted, and making it anew failed; the next apply makes it, from its start: %w", err)
+		return nil, fmt.Errorf("the consumer was deleted, and making it anew failed; the next apply makes it, from its start: %v", err)
 	}
 	next := afterFloor(old.Body)
 	if startMoved(k, state, plan) || next == "" {
@@ -64,7 +69,7 @@ func changeConsumer(ctx context.Context, env *engine.Env, k *engine.Kind, state,
 	}
 	placed, err := env.Client.Do(ctx, api.Call{Method: http.MethodPost, Path: path, Body: api.Object{"seq": next}, Key: engine.RandomKey()})
 	if err != nil {
-		return nil, fmt.Errorf("the consumer was made anew, but not put to sequence %s, so it starts where deliver_policy says; reset it by the console or the API: %w", next, err)
+		return nil, fmt.Errorf("the consumer was made anew, but not put to sequence %s, so it starts where deliver_policy says; reset it by the console or the API: %v", next, err)
 	}
 	return placed, nil
 }

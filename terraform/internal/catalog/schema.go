@@ -185,6 +185,10 @@ func planSchema(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 		// The same apply may create what is missing.
 		return nil
 	}
+	if step.Kind.IsConflict(err) {
+		step.Warnings = append(step.Warnings, "The apply fails here unless this plan also registers what is missing. Compatibility is checked then.\n"+err.Error())
+		return nil
+	}
 	return err
 }
 

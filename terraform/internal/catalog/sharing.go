@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -26,6 +27,8 @@ var Export = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod/orders/order-events",
 	Shape:   flattenSync,
+	Change:  changeExport,
+	Stalls:  exportStalls,
 	Dependents: []engine.Content{
 		{Title: "Shares", Path: "/v1/exports/{id}/shares", Field: "id", Only: inForce},
 	},
@@ -93,6 +96,8 @@ var StreamShare = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "StreamShareCreate", ObjectSchema: "StreamShare",
 	Example:  "such as sshr_01J…",
+	Stalls:   streamShareStalls,
+	Related:  []string{"stream"},
 	Shape:    shapeShare,
 	Validate: validateShare,
 	Plan:     onlyOneWhenNew("target_account", "target_public_key"),
@@ -137,6 +142,7 @@ var Import = &engine.Kind{
 	Validate: validateImport,
 	Plan:     onlyOneWhenNew("remote_account", "remote_public_key", "share"),
 	Amend:    amendImport,
+	Related:  []string{"subject", "share_id"},
 	Attrs: append(append([]kind.Attr{
 		id("`imp_…`"),
 		slug("Name, unique in the account"),
@@ -157,6 +163,31 @@ var Import = &engine.Kind{
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Volatile: true, Doc: "End of the leave"},
 		timeouts(),
 	}, synced()...), stamps()...),
+}
+
+// changeExport waits until the shares allow a new subject. The service reissues them in the background, and refuses imports of
+// that subject until then.
+func changeExport(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan kind.Values, patch api.Object, etag string) (*api.Answer, error) {
+	if len(patch) == 0 {
+		return k.Load(ctx, env, state)
+	}
+	answer, err := k.PatchItem(ctx, env, state, patch, etag)
+	if err != nil || patch["subject"] == nil || plan["wait_for"] != "synced" {
+		return answer, err
+	}
+	shares, _ := env.List(ctx, "/v1/exports/{id}/shares", state, nil)
+	for _, share := range shares {
+		for inForce(nil, share) {
+			// A share that this token cannot see has no import in this configuration.
+			offer, err := read(ctx, env, "/v1/accounts/{target_account_id}/offers/{id}", share)
+			if err != nil || offer["subject"] == answer.Body["subject"] {
+				break
+			}
+			// The next read fails once the time is up.
+			time.Sleep(300 * time.Millisecond)
+		}
+	}
+	return answer, nil
 }
 
 // A share that was accepted in the target's name was decided the moment it was made.

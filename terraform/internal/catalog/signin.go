@@ -64,9 +64,16 @@ var SignInPolicy = &engine.Kind{
 	Single:       true,
 	Identity:     []string{"organization"},
 	CreateSchema: "SignInPolicyPut", PatchSchema: "SignInPolicyPut", ObjectSchema: "SignInPolicy",
-	Create: createSingle,
-	Change: changeSingle,
-	Remove: liftSignInPolicy,
+	Create:  createSingle,
+	Change:  changeSingle,
+	Remove:  liftSignInPolicy,
+	Related: []string{"require_sso"},
+	Frees: func(state, plan kind.Values) []string {
+		if state["require_sso"] == true && plan["require_sso"] != true {
+			return []string{SSO.Key(state)}
+		}
+		return nil
+	},
 	Attrs: []kind.Attr{
 		id("that of the organisation"),
 		owner(),

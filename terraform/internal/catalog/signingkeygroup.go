@@ -65,7 +65,7 @@ func validateGroup(config kind.Values) []engine.Fault {
 func planGroup(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 	users, _ := step.State["user_count"].(int64)
 	if users > 0 && step.State[tenantKey] == nil && changes(step, tenantKey) && step.Plan["allow_destructive_replace"] != true {
-		return errors.New("tenant_public_key needs a new group, and this one has users. Add another group for the key")
+		return errors.New("tenant_public_key needs a new group, and this one has users. Add another group for the key, or destroy the users and set allow_destructive_replace = true")
 	}
 	return nil
 }

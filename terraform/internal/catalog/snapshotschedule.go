@@ -20,6 +20,7 @@ var SnapshotSchedule = &engine.Kind{
 	Identity:     []string{"account", "stream"},
 	CreateSchema: "SnapshotScheduleCreate", PatchSchema: "SnapshotSchedulePatch", ObjectSchema: "SnapshotSchedule",
 	DryRun:  true,
+	Related: []string{"stream"},
 	Example: "such as acme/prod/orders/ORDERS",
 	Attrs: []kind.Attr{
 		id("`<account>/<stream>`"),

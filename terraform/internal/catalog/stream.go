@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"slices"
 	"time"
 
@@ -37,6 +38,10 @@ var Stream = &engine.Kind{
 	GuardDestroy: guardStream,
 	GuardReplace: guardName,
 	Contents:     []engine.Content{consumersOf("{name}")},
+	Stalls:       storageStalls,
+	Exclusive:    engine.Exclusive{Attrs: []string{"subjects"}},
+	Frees:        freesAccount,
+	ListQuery:    url.Values{"include_buckets": {"false"}},
 	Attrs:        append(streamAttrs(), createdAt(), timeouts()),
 }
 
@@ -209,6 +214,7 @@ func planStorage(ctx context.Context, env *engine.Env, step *engine.PlanStep) er
 	if err := planFailover(ctx, env, step); err != nil {
 		return err
 	}
+	warnOfLostOrigin(ctx, env, step)
 	return underCeiling(ctx, env, step)
 }
 

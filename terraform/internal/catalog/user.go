@@ -24,6 +24,7 @@ var User = &engine.Kind{
 	DryRun:  true,
 	Example: "such as acme/prod/orders/billing-svc",
 	Create:  createUser,
+	Owned:   isSiteOrDevice,
 	Dependents: []engine.Content{
 		{Title: "Credentials", Path: "/v1/users/{id}/issuances", Field: "id", Only: inForce},
 	},

@@ -175,6 +175,20 @@ func SubjectMatches(filter, subject string) bool {
 	return len(want) == len(have)
 }
 
+// SubjectsOverlap tells whether some subject matches both filters.
+func SubjectsOverlap(one, other string) bool {
+	left, right := strings.Split(one, "."), strings.Split(other, ".")
+	for i := range min(len(left), len(right)) {
+		if left[i] == ">" || right[i] == ">" {
+			return true
+		}
+		if left[i] != right[i] && left[i] != "*" && right[i] != "*" {
+			return false
+		}
+	}
+	return len(left) == len(right)
+}
+
 type keyRule struct {
 	prefix nkeys.PrefixByte
 	what   string

@@ -96,3 +96,14 @@ func TestRulesAtTheirEdges(t *testing.T) {
 		}
 	}
 }
+
+func TestSubjectsOverlap(t *testing.T) {
+	for pair, want := range map[[2]string]bool{
+		{"a.>", "a.b.c"}: true, {"a.*", "*.b"}: true, {"a.b", "a.b"}: true, {">", "a"}: true,
+		{"a.>", "a"}: false, {"a.*", "a.b.c"}: false, {"a.b", "a.c"}: false, {"a.>", "b.>"}: false,
+	} {
+		if SubjectsOverlap(pair[0], pair[1]) != want || SubjectsOverlap(pair[1], pair[0]) != want {
+			t.Errorf("%v: want %v", pair, want)
+		}
+	}
+}

@@ -204,7 +204,7 @@ func ListOf(k *Kind, plural, doc string, extra ...kind.Attr) *Data {
 			return nil, err
 		}
 		found := []any{}
-		for object, err := range env.Client.Pages(ctx, path, nil) {
+		for object, err := range env.Client.Pages(ctx, path, k.ListQuery) {
 			if err != nil {
 				return nil, err
 			}

@@ -2,9 +2,12 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -15,10 +18,6 @@ import (
 // tryChange asks the API at plan time whether the change would be accepted and what it would remove.
 func (r *Resource) tryChange(ctx context.Context, config, state, plan kind.Values, etag string, diagnostics *diag.Diagnostics) {
 	if r.env.Ready() != nil {
-		return
-	}
-	item, err := Expand(r.kind.Item, state)
-	if err != nil {
 		return
 	}
 	// What the apply only finds out cannot be tried.
@@ -32,25 +31,68 @@ func (r *Resource) tryChange(ctx context.Context, config, state, plan kind.Value
 	if len(patch) == 0 {
 		return
 	}
-	answer, err := r.dryRun(ctx, item, state, patch, etag)
+	answer, err := r.dryRun(ctx, state, patch, etag)
+	if r.kind.IsConflict(err) {
+		conflict := err
+		answer, err = r.tryRest(ctx, state, patch, etag, conflict)
+		r.warnOfConflict(state, conflict, answer != nil, diagnostics)
+		// Other fields may be valid only together with the refused one, but none depends on a stream's subjects.
+		if r.kind.IsConflict(err) || (err != nil && !slices.Equal(refusedFields(conflict), []string{"subjects"})) {
+			return
+		}
+	}
 	switch code := api.CodeOf(err); {
 	case err == nil:
-		r.report(state, answer.Body, diagnostics)
-	case code == "not_found":
-	case code == "subject_overlap" || code == "version_mismatch":
-		// Subjects may be freed by another change of the same apply, and the apply deals with a version that keeps moving.
+		if answer != nil {
+			r.report(state, answer.Body, diagnostics)
+		}
+	case code == "not_found" || code == "version_mismatch":
+		// The apply deals with a version that keeps moving.
 	case code == "":
 		diagnostics.AddWarning("The change could not be tried", err.Error())
-	case code == "plan_limit_exceeded":
-		diagnostics.AddWarning("The change of "+r.kind.TypeName()+" does not fit the organisation's plan",
-			"The apply fails here, unless it first upgrades the plan or lowers another account. Order them with depends_on.\n"+err.Error())
 	case r.parentChanges(state):
 		diagnostics.AddWarning("The change of "+r.kind.TypeName()+" could not be checked",
-			"It would be refused now, but this plan also changes the account or stream that it belongs to. "+
+			"It would be refused now, but this plan also changes the project, account or stream that it belongs to. "+
 				"The plan cannot say whether the change will be accepted or what it removes.\n"+err.Error())
 	default:
 		diagnostics.AddError("The change of "+r.kind.TypeName()+" would be refused", err.Error())
 	}
+}
+
+// tryRest tries a patch without the fields in conflict, so that the plan still learns what it removes. It returns nil if none is named.
+func (r *Resource) tryRest(ctx context.Context, state kind.Values, patch api.Object, etag string, conflict error) (*api.Answer, error) {
+	fields := refusedFields(conflict)
+	if isTakenSubject(conflict) {
+		fields = append(fields, r.kind.Exclusive.Attrs...)
+	}
+	rest := maps.Clone(patch)
+	maps.DeleteFunc(rest, func(field string, _ any) bool { return slices.Contains(fields, field) })
+	switch len(rest) {
+	case len(patch):
+		return nil, nil
+	case 0:
+		return &api.Answer{}, nil
+	}
+	return r.dryRun(ctx, state, rest, etag)
+}
+
+func refusedFields(err error) []string {
+	var problem *api.Problem
+	if !errors.As(err, &problem) {
+		return nil
+	}
+	return problem.Fields()
+}
+
+func (r *Resource) warnOfConflict(state kind.Values, conflict error, restTried bool, diagnostics *diag.Diagnostics) {
+	text := "It would be refused now. The apply waits for the other changes of this plan, and fails here unless they end the conflict."
+	if !restTried && slices.ContainsFunc(r.kind.Attrs, func(a kind.Attr) bool { return a.Removes }) {
+		text += " The plan cannot say what this change removes."
+	}
+	if isTakenSubject(conflict) && r.kind.Exclusive.Caveat != "" {
+		text += " " + r.kind.Exclusive.Caveat
+	}
+	diagnostics.AddWarning(fmt.Sprintf("The change of %s %q needs another change", r.kind.TypeName(), nameOf(state)), text+"\n"+conflict.Error())
 }
 
 // noteChange tells the plans of the objects below this one that it changes. Terraform plans them later if they refer to it.
@@ -60,31 +102,32 @@ func (r *Resource) noteChange(state kind.Values) {
 	}
 }
 
-// parentChanges tells whether this plan changes the object's account or stream, whose limits the dry run was checked against.
+// parentChanges tells whether this plan changes a parent of the object, whose settings the dry run was checked against.
 func (r *Resource) parentChanges(state kind.Values) bool {
+	project, _ := state["project"].(string)
 	account, _ := state["account"].(string)
 	stream, _ := state["stream"].(string)
-	return r.env.Noted("change of "+account) != nil || r.env.Noted("change of "+account+"/"+url.PathEscape(stream)) != nil
+	return r.env.Ready() == nil && slices.ContainsFunc([]string{project, account, account + "/" + url.PathEscape(stream)},
+		func(id string) bool { return r.env.Noted("change of "+id) != nil })
 }
 
-// dryRun tries a patch. It repeats the call after the two refusals that need not stop the apply, so that the plan still learns
-// what the change removes.
-func (r *Resource) dryRun(ctx context.Context, item string, state kind.Values, patch api.Object, etag string) (*api.Answer, error) {
+// dryRun tries a patch, against the present version if the state's is stale.
+func (r *Resource) dryRun(ctx context.Context, state kind.Values, patch api.Object, etag string) (*api.Answer, error) {
+	item, err := Expand(r.kind.Item, state)
+	if err != nil {
+		return nil, err
+	}
 	call := api.Call{Method: http.MethodPatch, Path: item, Body: patch, IfMatch: etag, Query: url.Values{"dry_run": {"true"}}}
 	answer, err := r.env.Client.Do(ctx, call)
-	if api.CodeOf(err) == "version_mismatch" {
-		current, errLoad := r.kind.Load(ctx, r.env, state)
-		if errLoad != nil {
-			return nil, errLoad
-		}
-		call.IfMatch = current.ETag
-		answer, err = r.env.Client.Do(ctx, call)
+	if api.CodeOf(err) != "version_mismatch" {
+		return answer, err
 	}
-	if _, has := patch["subjects"]; has && len(patch) > 1 && api.CodeOf(err) == "subject_overlap" {
-		delete(patch, "subjects")
-		answer, err = r.env.Client.Do(ctx, call)
+	current, err := r.kind.Load(ctx, r.env, state)
+	if err != nil {
+		return nil, err
 	}
-	return answer, err
+	call.IfMatch = current.ETag
+	return r.env.Client.Do(ctx, call)
 }
 
 func (r *Resource) warnOfUnknownLimits(certain kind.Values, diagnostics *diag.Diagnostics) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
 func TestADryRunIsRepeatedWithoutOverlappingSubjects(t *testing.T) {
@@ -29,14 +30,12 @@ func TestADryRunIsRepeatedWithoutOverlappingSubjects(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	resource := &Resource{env: &Env{Client: client}}
-	const stream = "/v1/accounts/a/streams/S"
+	resource := &Resource{env: &Env{Client: client}, kind: &Kind{Item: "/v1/streams/{name}", Exclusive: Exclusive{Attrs: []string{"subjects"}}}}
+	state, patch := kind.Values{"name": "S"}, api.Object{"subjects": []any{"a"}, "max_age": "1h"}
 
-	answer, err := resource.dryRun(t.Context(), stream, nil, api.Object{"subjects": []any{"a"}, "max_age": "1h"}, "*")
+	_, conflict := resource.dryRun(t.Context(), state, patch, "*")
+	answer, err := resource.tryRest(t.Context(), state, patch, "*", conflict)
 	if err != nil || api.Text(answer.Body, "max_age") != "1h" {
 		t.Errorf("with a limit: %v, %v", answer, err)
-	}
-	if _, err = resource.dryRun(t.Context(), stream, nil, api.Object{"subjects": []any{"a"}}, "*"); api.CodeOf(err) != "subject_overlap" {
-		t.Errorf("with only subjects: %v", err)
 	}
 }

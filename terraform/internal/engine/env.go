@@ -36,7 +36,12 @@ type Env struct {
 	// Organisations that the token works in, once asked; guarded by mu.
 	own []string
 
-	lists lists
+	lists    lists
+	progress progress
+	swaps    swaps
+	later    postponements
+	// The lists that List has read, by path; guarded by mu.
+	shared map[string]*sharedList
 	// What one object's plan tells another's; guarded by mu.
 	notes map[string]any
 	// Warnings for the next resource's plan; guarded by mu.

@@ -42,6 +42,10 @@ type Kind struct {
 	NameAttr string
 	// List is the path of lists; empty: the collection.
 	List string
+	// ListQuery narrows the lists to objects of this kind.
+	ListQuery url.Values
+	// Owned reports whether an object belongs to another resource. `terraform query` omits those.
+	Owned func(object api.Object) bool
 	// Lookup finds an object by a readable last segment of an import id; "" where there is none.
 	Lookup func(ctx context.Context, env *Env, list, part string) (string, error)
 	// Readable gives the last segment that Lookup reads, where it is no attribute; "" where too little is known.
@@ -68,6 +72,14 @@ type Kind struct {
 	Contents []Content
 	// Dependents end with the object too. Their lists may be shared, so a child does not find its parent by them.
 	Dependents []Content
+	// Stalls outlive the object but stop working.
+	Stalls []Stall
+	// Related lists the API's fields that it validates against other objects.
+	Related []string
+	// Exclusive subjects can be swapped between objects in one apply.
+	Exclusive Exclusive
+	// Frees returns the keys of the objects whose change or deletion may have to wait for this update.
+	Frees func(state, plan kind.Values) []string
 
 	// Validate the whole configuration; unknown values are Unknown.
 	Validate func(config kind.Values) []Fault

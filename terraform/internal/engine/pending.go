@@ -19,11 +19,16 @@ import (
 // How long an unfinished create is remembered; the API keeps its answers for longer.
 const pendingFor = time.Hour
 
+// updatesFile holds the last plan's list for postponed writes.
+const updatesFile = "updates"
+
 // pending remembers the keys of creates whose object no state may hold yet, in a folder of this user. An apply that was
 // killed between the call and the writing of the state finds its object again by the same key; an object that a state is
 // seen to hold is forgotten here. No body and no secret is stored, only hashes, keys and ids.
 type pending struct {
 	folder string
+	// updates is what the last plan left for postponed writes. It does not change.
+	updates map[string][]string
 
 	mu sync.Mutex
 	// What earlier processes left, by hash; guarded by mu.
@@ -54,7 +59,9 @@ func openPending() *pending {
 		}
 		var found create
 		content, err := os.ReadFile(file)
-		if err == nil && json.Unmarshal(content, &found) == nil {
+		if entry.Name() == updatesFile {
+			_ = json.Unmarshal(content, &p.updates)
+		} else if err == nil && json.Unmarshal(content, &found) == nil {
 			p.left[entry.Name()] = found
 		}
 	}
@@ -143,7 +150,16 @@ func (p *pending) held(id string) {
 	}
 }
 
-func (p *pending) write(hash string, entry create) {
+// storeUpdates replaces the list for the next process.
+func (p *pending) storeUpdates(updates map[string][]string) {
+	if len(updates) > 0 {
+		p.write(updatesFile, updates)
+	} else if p.folder != "" {
+		_ = os.Remove(filepath.Join(p.folder, updatesFile))
+	}
+}
+
+func (p *pending) write(hash string, entry any) {
 	if p.folder == "" {
 		return
 	}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -26,13 +27,14 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	if state != nil && r.env.Ready() == nil {
 		r.holds(state)
 	}
+	// A planned destroy is progress, because it may empty a bucket whose plan waits for that.
+	defer r.env.begin()(req.Plan.Raw.IsNull())
+	r.env.forgetLastPlan()
 	if req.Plan.Raw.IsNull() {
-		if r.mayDestroy(ctx, state, &resp.Diagnostics) {
-			r.env.Note("destroy of "+r.kind.key(state), true)
-			r.warnOfContents(ctx, state, &resp.Diagnostics)
-		}
+		r.planDestroy(ctx, state, &resp.Diagnostics)
 		return
 	}
+	r.noteOrdinaryPlan()
 	changed := true
 	if state == nil {
 		r.planDefaults(ctx, config, plan, &resp.Diagnostics)
@@ -65,12 +67,11 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		}
 		if replace {
 			r.openForNew(config, plan)
-			if r.mayDestroy(ctx, state, &resp.Diagnostics) {
+			if r.ready(&resp.Diagnostics) && r.mayDestroy(r.guardOld(ctx, state, plan), &resp.Diagnostics) {
 				r.planReplacement(ctx, state, plan, nil, resp.Private, &resp.Diagnostics)
 			}
-		} else if changed && r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
-			r.noteChange(state)
-			r.tryChange(ctx, config, state, plan, version(ctx, req.Private), &resp.Diagnostics)
+		} else {
+			r.planInPlace(ctx, config, state, plan, changed, version(ctx, req.Private), &resp.Diagnostics)
 		}
 	}
 	raw, err := kind.ToTerraform(resp.Plan.Schema.Type().TerraformType(ctx), plan)
@@ -79,6 +80,20 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		return
 	}
 	resp.Plan.Raw = raw
+}
+
+func (r *Resource) planInPlace(ctx context.Context, config, state, plan kind.Values, changed bool, etag string, diagnostics *diag.Diagnostics) {
+	// Streams do not name their project, so their account passes its change on.
+	if r.kind.DryRun && (changed || (state["project"] != nil && r.parentChanges(state))) {
+		r.noteChange(state)
+	}
+	if !changed {
+		return
+	}
+	r.noteWrite(state, plan)
+	if r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
+		r.tryChange(ctx, config, state, plan, etag, diagnostics)
+	}
 }
 
 func (r *Resource) planKind(ctx context.Context, config, state, plan kind.Values, data private, diagnostics *diag.Diagnostics) kind.Values {
@@ -109,16 +124,41 @@ func (r *Resource) openForNew(config, plan kind.Values) {
 
 func (r *Resource) isDefaulted(name string) bool { return name == "organization" || name == "project" }
 
-// mayDestroy refuses a destroy at plan time.
-func (r *Resource) mayDestroy(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) bool {
+// ordinaryPlanNote is set once this walk refreshes or keeps a resource, which the plan of `terraform destroy` never does.
+const ordinaryPlanNote = "ordinary plan"
+
+func (r *Resource) noteOrdinaryPlan() {
+	if r.env.Ready() == nil {
+		r.env.Note(ordinaryPlanNote, true)
+	}
+}
+
+// planDestroy judges an occupied object by what else the plan destroys. `terraform destroy` never plans that after the object, so
+// its answer is certain. An ordinary plan may, and there the guard decides in the apply.
+func (r *Resource) planDestroy(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
 	if !r.ready(diagnostics) {
-		return false
+		return
 	}
-	err := r.guard(ctx, state)
-	if err != nil {
-		diagnostics.AddError("Refusing to destroy "+r.kind.TypeName(), err.Error())
+	isOccupied := func(err error) bool { return errors.As(err, &Occupied{}) }
+	isCertain := func() bool { return r.env.Noted(ordinaryPlanNote) == nil }
+	err := r.env.repeat(ctx, func(err error) bool { return isOccupied(err) && isCertain() }, func() error { return r.guard(ctx, state) })
+	if isOccupied(err) && !isCertain() {
+		diagnostics.AddWarning(fmt.Sprintf("The apply may refuse to destroy %s %q", r.kind.TypeName(), nameOf(state)),
+			"It is destroyed only if this plan also destroys all that it holds.\n"+err.Error())
+	} else if !r.mayDestroy(err, diagnostics) {
+		return
 	}
-	return err == nil
+	r.env.Note("destroy of "+r.kind.Key(state), true)
+	r.noteWrite(state, nil)
+	r.warnOfContents(ctx, state, diagnostics)
+}
+
+// mayDestroy turns a guard's refusal into a plan error.
+func (r *Resource) mayDestroy(refusal error, diagnostics *diag.Diagnostics) bool {
+	if refusal != nil {
+		diagnostics.AddError("Refusing to destroy "+r.kind.TypeName(), refusal.Error())
+	}
+	return refusal == nil
 }
 
 // planDefaults fills the provider's organisation and project into a new object.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -58,7 +59,9 @@ const (
 	asNewKey = "as_new"
 	// forcedKey marks, in a plan's private state, a replacement whose warnings Terraform may have dropped.
 	forcedKey = "forced"
-	mostNamed = 100
+	// forceDestroyKey marks, in a plan's private state, a replacement whose configuration sets force_destroy.
+	forceDestroyKey = "force_destroy"
+	mostNamed       = 100
 )
 
 // fateOf takes an object's key, or the path of one of its Contents.
@@ -70,8 +73,8 @@ func (e *Env) fateOf(key any) fate {
 	return found
 }
 
-// key is unique among all kinds. For an object with an id of the API, it is that id.
-func (k *Kind) key(values kind.Values) string {
+// Key is unique among all kinds. For an object with an id of the API, it is that id.
+func (k *Kind) Key(values kind.Values) string {
 	if k.ByName {
 		return k.Name + " " + k.compositeID(values)
 	}
@@ -80,7 +83,7 @@ func (k *Kind) key(values kind.Values) string {
 
 // keys lists everything by which a child finds the object.
 func (k *Kind) keys(values kind.Values) []string {
-	keys := []string{k.key(values)}
+	keys := []string{k.Key(values)}
 	for _, content := range k.Contents {
 		if path, err := Expand(content.Path, values); err == nil {
 			keys = append(keys, path)
@@ -130,10 +133,10 @@ func (r *Resource) noteExisting(ctx context.Context, config, state kind.Values, 
 		r.env.Note(name, nil)
 	}
 	r.noteFate(state, kept)
-	r.env.Note("state of "+r.kind.key(state), state)
+	r.env.Note("state of "+r.kind.Key(state), state)
 	diagnostics := r.noteParents(config, state)
 	diagnostics.Append(r.env.takePostponed()...)
-	return append(diagnostics, note(ctx, data, plannedKey, r.kind.key(state))...)
+	return append(diagnostics, note(ctx, data, plannedKey, r.kind.Key(state))...)
 }
 
 // noteParents records the parents that the configuration names. A reference to a replaced parent's id is unknown, so a known id
@@ -163,18 +166,18 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 		return
 	}
 	if old, ok := r.env.Noted("state of " + noted(ctx, data, plannedKey)).(kind.Values); ok {
-		if r.env.fateOf(r.kind.key(old)) != replaced {
+		if r.env.fateOf(r.kind.Key(old)) != replaced {
 			r.planForced(ctx, old, plan, data, diagnostics)
 		}
 		return
 	}
 	name, _ := r.kind.unplannedNote(plan)
 	if tainted, ok := r.env.Noted(name).(kind.Values); ok {
-		r.planReplacement(ctx, tainted, plan, r.guard(ctx, tainted), data, diagnostics)
+		r.planReplacement(ctx, tainted, plan, r.guardOld(ctx, tainted, plan), data, diagnostics)
 		return
 	}
 	diagnostics.Append(note(ctx, data, asNewKey, fmt.Sprint(plan[r.kind.nameAttr()]))...)
-	if r.env.fateOf(r.kind.key(plan)) == kept {
+	if r.env.fateOf(r.kind.Key(plan)) == kept {
 		r.noteFate(plan, created)
 	}
 }
@@ -182,7 +185,7 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 // planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them. A child that
 // was planned earlier would be lost unannounced, so it stops the apply.
 func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data privateWriter, diagnostics *diag.Diagnostics) {
-	refusal := r.guard(ctx, state)
+	refusal := r.guardOld(ctx, state, plan)
 	for _, key := range r.kind.keys(state) {
 		if child := r.env.Noted("child in " + key); child != nil && refusal == nil {
 			refusal = leftBehind(child, state["id"])
@@ -192,10 +195,10 @@ func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data
 	r.planReplacement(ctx, state, plan, refusal, data, &found)
 	diagnostics.Append(found.Errors()...)
 	diagnostics.Append(note(ctx, data, forcedKey, "true")...)
-	r.env.postpone(found.Warnings())
+	r.env.postponeWarnings(found.Warnings())
 }
 
-func (e *Env) postpone(warnings diag.Diagnostics) {
+func (e *Env) postponeWarnings(warnings diag.Diagnostics) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.postponed.Append(warnings...)
@@ -217,6 +220,9 @@ func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values,
 		refusal = r.guardReplacement(ctx, state, plan)
 	}
 	if refusal == nil {
+		if r.forcesNow(state, plan) {
+			diagnostics.Append(note(ctx, data, forceDestroyKey, "true")...)
+		}
 		r.warnOfContents(ctx, state, diagnostics)
 		return
 	}
@@ -227,13 +233,33 @@ func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values,
 	diagnostics.Append(note(ctx, data, refusalKey, refusal.Error())...)
 }
 
+// forcesNow tells whether the plan's force_destroy covers the old object, so that one apply is enough. Under another name the
+// replacement may be create_before_destroy, whose delete never learns of the plan.
+func (r *Resource) forcesNow(state, plan kind.Values) bool {
+	return plan["force_destroy"] == true && r.kind.Key(state) == r.kind.Key(plan)
+}
+
+// guardOld guards the object that a replacement destroys.
+func (r *Resource) guardOld(ctx context.Context, state, plan kind.Values) error {
+	if r.forcesNow(state, plan) {
+		state = withForceDestroy(state)
+	}
+	return r.guard(ctx, state)
+}
+
+func withForceDestroy(state kind.Values) kind.Values {
+	forced := maps.Clone(state)
+	forced["force_destroy"] = true
+	return forced
+}
+
 func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values) error {
 	for _, key := range r.kind.parentKeys(state) {
 		if refusal, ok := r.env.Noted("refusal of " + key).(error); ok {
 			return refusal
 		}
 	}
-	if child := r.env.Noted("child in " + r.kind.key(state)); child != nil {
+	if child := r.env.Noted("child in " + r.kind.Key(state)); child != nil {
 		return leftBehind(child, state["id"])
 	}
 	if r.kind.GuardReplace == nil {
@@ -245,7 +271,18 @@ func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values
 // isDeposed tells whether a delete belongs to create_before_destroy. Terraform plans that delete again during the apply, which it
 // does for no other. Neither it nor the create gets the plan's private state.
 func (r *Resource) isDeposed(state kind.Values) bool {
-	return r.env.Noted("destroy of "+r.kind.key(state)) != nil
+	return r.env.PlansToDestroy(r.kind.Key(state))
+}
+
+// PlansToDestroy tells whether this walk has planned to destroy the object with a key.
+func (e *Env) PlansToDestroy(key string) bool { return e.Noted("destroy of "+key) != nil }
+
+// HasDestroyed tells whether this apply has deleted the object with a key.
+func (e *Env) HasDestroyed(key string) bool { return e.Noted("deleted "+key) != nil }
+
+// mayBeUnannounced tells whether the plan of a delete may have said nothing about its effects.
+func (r *Resource) mayBeUnannounced(ctx context.Context, state kind.Values, data private) bool {
+	return noted(ctx, data, asNewKey) != "" || r.isDeposed(state) || noted(ctx, data, forcedKey) != ""
 }
 
 // mayBeForced tells whether this apply has created a possible successor that no changed attribute explains. The plan of any
@@ -266,7 +303,7 @@ func (r *Resource) checkDelete(ctx context.Context, state kind.Values, data priv
 	}
 	// A tainted object is not recognised under a new name or without a refresh.
 	newName, deposed := noted(ctx, data, asNewKey), r.isDeposed(state)
-	if newName == "" && !deposed && noted(ctx, data, forcedKey) == "" {
+	if !r.mayBeUnannounced(ctx, state, data) {
 		return "", ""
 	}
 	left, stops := r.listContents(ctx, state)
@@ -285,7 +322,7 @@ func (r *Resource) checkDelete(ctx context.Context, state kind.Values, data priv
 
 // noteDeleted keeps a child that outlives its resource, such as a credential that is not revoked, out of its parent's contents.
 func (r *Resource) noteDeleted(state kind.Values) {
-	key := r.kind.key(state)
+	key := r.kind.Key(state)
 	if r.kind.Single {
 		key, _ = Expand(r.kind.Item, state)
 	}
@@ -352,11 +389,16 @@ func (r *Resource) warnOfEarlyChild(state kind.Values, diagnostics *diag.Diagnos
 
 const onlyReferring = "\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again."
 
-// warnOfContents names what is deleted with an object, whether or not Terraform manages it.
+const unlessGoingToo = "\nThis does not apply to those that the same run destroys or replaces."
+
+// warnOfContents names what is deleted with an object or stalls without it, whether or not Terraform manages it.
 func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagnostics *diag.Diagnostics) {
 	if held, _ := r.listContents(ctx, state); held != "" {
 		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
 			held+onlyReferring)
+	}
+	if stalled := r.listStalls(ctx, state); stalled != "" {
+		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q stalls what depends on it", r.kind.TypeName(), nameOf(state)), stalled+unlessGoingToo)
 	}
 }
 

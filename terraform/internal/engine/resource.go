@@ -89,6 +89,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.atWork(&resp.Diagnostics)()
 	ctx, cancel := r.within(ctx, plan, "create")
 	defer cancel()
 	// A default that was not known when planning is known now.
@@ -101,7 +102,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 	r.noteCreate(plan)
-	answer, err := r.kind.create(ctx, r.env, withWriteOnly(r.kind.Attrs, plan, config))
+	answer, err := r.createInTurn(ctx, withWriteOnly(r.kind.Attrs, plan, config))
 	switch {
 	case err != nil && answer == nil:
 		resp.Diagnostics.AddError("Cannot create "+r.kind.TypeName(), err.Error())
@@ -110,7 +111,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		resp.Diagnostics.AddWarning("Created, but not all as planned", err.Error())
 	}
 	if r.kind.ByName {
-		r.env.Note("exists "+r.kind.key(plan), true)
+		r.env.Note("exists "+r.kind.Key(plan), true)
 	}
 	object, err := r.kind.await(ctx, r.env, answer.Body, plan)
 	if err != nil {
@@ -133,6 +134,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	ctx, cancel := r.within(ctx, state, "read")
 	defer cancel()
 	r.holds(state)
+	r.noteOrdinaryPlan()
 	object, err := r.kind.refresh(ctx, r.env, state)
 	if api.IsGone(err) || isTrashed(object) {
 		// A Terraform that knows no identities gives none, and the framework wants one even for what is gone.
@@ -185,12 +187,19 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.atWork(&resp.Diagnostics)()
+	ctx, cancel := r.within(ctx, plan, "update")
+	defer cancel()
+	postponed := false
+	defer func() {
+		if !postponed {
+			r.env.resume(ctx, r.kind.Key(state), &resp.Diagnostics)
+		}
+	}()
 	// A reference that was unknown in the plan is known now, and may turn out to be another one.
 	if r.object(state, plan, &resp.Diagnostics, nil) {
 		return
 	}
-	ctx, cancel := r.within(ctx, plan, "update")
-	defer cancel()
 	patch, err := r.kind.patch(ctx, r.env, config, state, kind.Cleared(r.kind.Attrs, config, state, plan))
 	if err == nil {
 		err = addWriteOnly(r.kind.Attrs, patch, state, plan, config)
@@ -199,10 +208,13 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 		resp.Diagnostics.AddError("The change cannot be written", err.Error())
 		return
 	}
-	answer, err := r.kind.change(ctx, r.env, state, plan, patch, version(ctx, req.Private))
+	answer, postponed, err := r.changeInTurn(ctx, state, plan, patch, version(ctx, req.Private))
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot change "+r.kind.TypeName(), err.Error())
 		return
+	}
+	if postponed {
+		r.warnOfPostponement(state, "the next plan shows whether it is still due.", &resp.Diagnostics)
 	}
 	object, err := r.kind.await(ctx, r.env, answer.Body, plan)
 	if err != nil {
@@ -222,17 +234,18 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.atWork(&resp.Diagnostics)()
 	ctx, cancel := r.within(ctx, state, "delete")
 	defer cancel()
 	// Terraform stores the private state of a failed delete, and the marks hold for one plan only.
 	defer func() {
 		if resp.Diagnostics.HasError() {
-			for _, key := range []string{refusalKey, withParentKey, asNewKey, forcedKey} {
+			for _, key := range []string{refusalKey, withParentKey, asNewKey, forcedKey, forceDestroyKey} {
 				resp.Diagnostics.Append(note(ctx, resp.Private, key, "")...)
 			}
 		}
 	}()
-	if r.isDeposed(state) && r.env.Noted("exists "+r.kind.key(state)) != nil {
+	if r.isDeposed(state) && r.env.Noted("exists "+r.kind.Key(state)) != nil {
 		resp.Diagnostics.AddWarning(fmt.Sprintf("%s %v was kept", r.kind.TypeName(), state["id"]),
 			"The new resource has taken over the same object. To get a new object, replace it without create_before_destroy.")
 		return
@@ -246,9 +259,17 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if noted(ctx, req.Private, withParentKey) != "" {
 		return
 	}
-	err := r.guard(ctx, state)
-	if err == nil {
-		err = r.kind.remove(ctx, r.env, state, version(ctx, req.Private))
+	if noted(ctx, req.Private, forceDestroyKey) != "" {
+		state = withForceDestroy(state)
+	}
+	var stalled string
+	if r.mayBeUnannounced(ctx, state, req.Private) {
+		stalled = r.listStalls(ctx, state)
+	}
+	postponed, err := r.removeInTurn(ctx, state, version(ctx, req.Private))
+	if postponed {
+		r.warnOfPostponement(state, fmt.Sprintf("%v may still exist outside the state: import it.", state["id"]), &resp.Diagnostics)
+		return
 	}
 	if api.IsGone(err) {
 		err = r.confirmGone(ctx, err, state, req.Private)
@@ -260,6 +281,9 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	r.noteDeleted(state)
 	if left != "" {
 		resp.Diagnostics.AddWarning(fmt.Sprintf("The old %s %q was deleted with what it held", r.kind.TypeName(), nameOf(state)), left+onlyReferring)
+	}
+	if stalled != "" {
+		resp.Diagnostics.AddWarning(fmt.Sprintf("Deleting the old %s %q stalled what depends on it", r.kind.TypeName(), nameOf(state)), stalled+unlessGoingToo)
 	}
 	r.warnOfEarlyChild(state, &resp.Diagnostics)
 }
