@@ -122,15 +122,27 @@ function readRelative(text: string, now: number): Reading<string> | null {
   );
 }
 
+/** Seconds, milliseconds, microseconds or nanoseconds. Between 2001 and 2261, a number fits only one of them. */
+function readUnix(text: string): Reading<string> | null {
+  const [, whole, decimals = ''] = /^(\d{9,19})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
+  if (whole === undefined) return null;
+  for (const finer of [0, 3, 6, 9]) {
+    const at = Number(whole.slice(0, whole.length - finer)) * 1000;
+    const fraction = (whole.slice(whole.length - finer) + decimals).slice(0, 9).replace(/0+$/, '');
+    if (at >= Date.UTC(2001, 0, 1) && at < Date.UTC(2262, 0, 1)) return instant(text, at, fraction);
+  }
+  return wrong(`${text} is not a Unix timestamp of the years 2001 to 2261.`);
+}
+
 /**
  * A moment as RFC 3339 in UTC: `2026-11-30T09:00:00Z`, `2026-11-30 09:00:00 UTC`, `30 Nov 2026 9am`, `tomorrow 09:00`,
- * `in 2h`, `5 min ago`.
+ * `in 2h`, `5 min ago`, `1796029200`.
  */
 export function readTime(typed: string, clock: Clock): Reading<string> {
   const text = tidy(typed);
   if (text === '') return EMPTY;
-  const relative = readRelative(text, clock.now);
-  if (relative) return relative;
+  const dateless = readRelative(text, clock.now) ?? readUnix(text);
+  if (dateless) return dateless;
   const rest = text.replace(WEEKDAY, '');
   const [, datePart = '', timePart = ''] = DATE_AND_TIME.exec(rest) ?? [rest, rest];
   // A weekday alone does not say which week.

@@ -142,9 +142,17 @@ describe('times', () => {
     ['January 2, 2027 at 12am', '2027-01-02T00:00:00Z'],
     ['tomorrow 09:00', '2026-12-27T09:00:00Z'],
     ['09:42:18.204', '2026-12-26T09:42:18.204Z'],
+    ['1796029200', '2026-11-30T09:00:00Z'],
+    ['1796029200.25', '2026-11-30T09:00:00.25Z'],
+    ['1796029200120', '2026-11-30T09:00:00.12Z'],
+    ['1796029200123456789', '2026-11-30T09:00:00.123456789Z'],
     ['in 2h', '2026-12-26T07:00:00Z'],
     ['6 d 23 h ago', '2026-12-19T06:00:00Z'],
   ])('%j is %s', (text, wanted) => expect(valueOf(readTime(text, UTC))).toBe(wanted));
+
+  it.each(['20261130', '17960292000', '202611300900', '20261130090000'])('%j is no Unix timestamp', (text) =>
+    expect(readTime(text, UTC).state).toBe('wrong'),
+  );
 
   it('asks which is the day and which the month', () => {
     expect(choicesOf(readTime('02.01.2027 09:00', UTC))).toEqual(['2 January 2027 09:00', '1 February 2027 09:00']);
