@@ -2,8 +2,10 @@ import { useNavigate, useSearch } from '@tanstack/react-router';
 import { asApiError } from '../api/error';
 import { useAudit } from '../api/queries';
 import { useOrgHere } from '../frame/here';
+import { auditCsv } from './audit-csv';
 import { AuditTable } from './AuditTable';
 import { Button } from '../ui/Button';
+import { DownloadList } from '../ui/DownloadList';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Views } from '../ui/Field';
 import { PageHead } from '../ui/Page';
@@ -33,7 +35,8 @@ export function AuditPage() {
   const search = useSearch({ from: '/orgs/$org/audit' });
   const navigate = useNavigate();
   const filtered = Boolean(search.action || search.since);
-  const query = useAudit(org.id, { ...(search.action ? { action: search.action } : {}), ...(search.since ? { sinceMs: SINCE[search.since] } : {}) });
+  const filter = { ...(search.action ? { action: search.action } : {}), ...(search.since ? { sinceMs: SINCE[search.since] } : {}) };
+  const query = useAudit(org.id, filter);
   const rows = query.data?.pages.flatMap((page) => page.data) ?? [];
   const known = Object.values(ACTIONS).flat();
   const seen = [...new Set([...rows.map((event) => event.action), ...(search.action ? [search.action] : [])])].filter((action) => !known.includes(action)).sort();
@@ -120,6 +123,7 @@ export function AuditPage() {
             ) : (
               <span>{filtered ? 'That is all of them.' : 'This is the whole log.'}</span>
             )}
+            <DownloadList name="audit-log" read={() => auditCsv(org.id, filter)} />
           </div>
         </>
       ) : null}

@@ -5,6 +5,7 @@ import { count, plural } from '../lib/format';
 import { useDebounced } from '../lib/use-debounced';
 import type { ConsumersSearch } from './search';
 import { DataTable } from '../ui/DataTable';
+import { DownloadList } from '../ui/DownloadList';
 import { Views } from '../ui/Field';
 import { KeysHint } from '../ui/KeysHint';
 import { Listing } from '../ui/Listing';
@@ -36,10 +37,13 @@ export function ConsumerList({ account, stream, search, onSearch, empty, action 
   const navigate = useNavigate();
   const text = useDebounced(search.q ?? '', 200);
   const sort = sortIn(search.sort, consumerColumns(account, true, false));
-  const query = useConsumerSummaries(account, {
+  const filters: ConsumerQuery = {
     ...(stream === undefined ? {} : { 'filter[stream]': stream }),
     ...(text ? { 'filter[text]': text } : {}),
     ...(search.view ? { 'filter[health]': search.view } : {}),
+  };
+  const query = useConsumerSummaries(account, {
+    ...filters,
     ...(sort ? { sort: sortText(sort) as NonNullable<ConsumerQuery['sort']> } : {}),
   });
   const { data: rows = NO_ROWS } = query;
@@ -128,6 +132,10 @@ export function ConsumerList({ account, stream, search, onSearch, empty, action 
               <span>
                 {count(total)} in all{sort ? '' : ', trouble first, then furthest behind'}
               </span>
+              <DownloadList
+                name="consumers"
+                read={async () => (await import('./list-csv')).consumersCsv(account, filters)}
+              />
               <KeysHint copies="name" selects />
             </MoreRows>
           </>

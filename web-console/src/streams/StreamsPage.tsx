@@ -12,6 +12,7 @@ import { useOpenRegions } from '../regions/api';
 import type { StreamsSearch } from './search';
 import { Command } from '../ui/Copy';
 import { DataTable } from '../ui/DataTable';
+import { DownloadList } from '../ui/DownloadList';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Views } from '../ui/Field';
 import { KeysHint } from '../ui/KeysHint';
@@ -58,9 +59,12 @@ export function StreamsPage() {
   const navigate = useNavigate();
   const text = useDebounced(search.q ?? '', 200);
   const sort = sortIn(search.sort, streamColumns(account, false));
-  const query = useStreamSummaries(account, {
+  const filters: StreamQuery = {
     ...(text ? { 'filter[text]': text } : {}),
     ...(search.view ? { 'filter[view]': search.view === 'idle' ? 'no_consumer' : search.view } : {}),
+  };
+  const query = useStreamSummaries(account, {
+    ...filters,
     ...(sort ? { sort: sortText(sort) as NonNullable<StreamQuery['sort']> } : {}),
   });
   const { first, data: rows = NO_ROWS } = query;
@@ -165,6 +169,7 @@ export function StreamsPage() {
           )}
           <MoreRows pages={query}>
             <span>{`${count(first.total)} ${narrowed ? `of ${count(first.counts.streams)}` : 'in all'}${sort ? '' : ', trouble first'}`}</span>
+            <DownloadList name="streams" read={async () => (await import('./list-csv')).streamsCsv(account, filters)} />
             <KeysHint copies="name" selects />
           </MoreRows>
         </>
