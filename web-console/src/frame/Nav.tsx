@@ -8,6 +8,7 @@ import { ACCOUNT_SECTIONS } from './account-pages';
 import { AccountSwitcher } from './AccountSwitcher';
 import { useHere } from './here';
 import { NavFoot } from './NavFoot';
+import { OfferCount } from './OfferCount';
 import { ProblemMark } from './ProblemMark';
 import { useSection } from './use-section';
 
@@ -46,6 +47,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
               <Icon {...ICON} />
               {text}
               {text === 'Streams' && usage ? <span className="count">{ownStreams(usage)}</span> : null}
+              {text === 'Access' ? <OfferCount account={account} /> : null}
               {text === 'Monitoring' ? <ProblemMark account={account} /> : null}
             </Link>
           </li>

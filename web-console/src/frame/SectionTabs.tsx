@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useRegions } from '../regions/api';
+import { OfferCount } from './OfferCount';
 import { useSection } from './use-section';
 
 /** Links between the pages of one navigation entry. Pages further down, such as a stream's, have the breadcrumb instead. */
@@ -13,6 +14,7 @@ export function SectionTabs({ account }: { account: string }) {
       {pages.map(({ to, text }) => (
         <Link key={to} to={to} params={{ account }} activeOptions={{ exact: true, includeSearch: false }}>
           {text}
+          {text === 'Sharing' ? <OfferCount account={account} /> : null}
         </Link>
       ))}
     </nav>
