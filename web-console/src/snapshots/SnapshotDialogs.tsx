@@ -4,11 +4,12 @@ import { curl } from '../lib/code-tabs';
 import { textProps } from '../lib/form-input';
 import { big, bytes, dateTime, exactBytes, plural } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
+import { shell } from '../lib/shell';
 import { nameProblem, subjectProblem, subjectsIn } from '../lib/subject';
 import { andThen, problemOf, value, valueOf, wrong } from '../lib/typed/reading';
 import { readSize } from '../lib/typed/size';
 import { Button, buttonClass } from '../ui/Button';
-import { Code } from '../ui/Code';
+import { Command } from '../ui/Copy';
 import { Dialog } from '../ui/Dialog';
 import { noteDone } from '../ui/done-notes';
 import { FormDialog } from '../ui/FormDialog';
@@ -30,11 +31,7 @@ const MAX_DESCRIPTION = 200;
 function AsCall({ path, body }: { path: string; body: object }) {
   return (
     <More title="Copy as curl" open={false}>
-      <Code
-        language="shell"
-        label="The same call with curl"
-        text={curl('POST', path, JSON.stringify(body), ['-H "Content-Type: application/json"'])}
-      />
+      <Command>{curl('POST', path, JSON.stringify(body), ['-H "Content-Type: application/json"'])}</Command>
     </More>
   );
 }
@@ -176,6 +173,12 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
   );
 }
 
+/** The service names the download after the stream and the snapshot's creation, in UTC. */
+function restoreCommands({ stream, created_at }: Snapshot): string {
+  const name = `./${stream}-${new Date(created_at).toISOString().replace(/[-:]|\.\d+/g, '')}`;
+  return `unzip ${shell(`${name}.zip`)} -d ${shell(name)}\nnats backup restore stream ${shell(name)}`;
+}
+
 export function DownloadDialog({ snapshot, onClose }: Props) {
   return (
     <Dialog
@@ -195,11 +198,7 @@ export function DownloadDialog({ snapshot, onClose }: Props) {
       }
     >
       <p className="small">Restore it with the NATS CLI, here or on nats-server 2.15 or later:</p>
-      <Code
-        language="shell"
-        label="Commands that restore the file"
-        text={'unzip FILE.zip -d snapshot\nnats backup restore stream snapshot'}
-      />
+      <Command what="commands that restore the file">{restoreCommands(snapshot)}</Command>
       <p className="small">
         For a server without a cluster, add <code>--replicas 1</code>.
       </p>
