@@ -94,7 +94,11 @@ public final class LimitErrors {
     }
 
     public static ApiError streams(JetStreamLimits limits, long limit) {
-        return count(JsError.MAXIMUM_STREAMS_LIMIT, limits, limit, "delete a stream or bucket");
+        return count(
+                JsError.MAXIMUM_STREAMS_LIMIT,
+                limits,
+                limit,
+                "delete a stream or bucket for good (those that can be restored in the console still count)");
     }
 
     public static ApiError consumers(JetStreamLimits limits, long limit) {

@@ -19,7 +19,9 @@ public enum MetadataFlag {
     /** Clients cannot delete the stream. */
     DELETION_PROTECTION("penstock.deletion_protection"),
     /** The stream copies nothing from its origins, and its schedules do not fire. */
-    SUSPENDED("penstock.suspended");
+    SUSPENDED("penstock.suspended"),
+    /** The control plane has deleted the stream, and keeps it for a restore. */
+    DELETED("penstock.deleted");
 
     private final String key;
 

@@ -56,7 +56,7 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
         // Without its metadata, an archived stream's max_bytes would count as a reservation.
         StreamConfig bare = config.toBuilder()
                 .description("")
-                .metadata(Stream.of(MetadataFlag.SUSPENDED, MetadataFlag.FAILOVER)
+                .metadata(Stream.of(MetadataFlag.SUSPENDED, MetadataFlag.DELETED, MetadataFlag.FAILOVER)
                         .filter(flag -> flag.isSet(config))
                         .collect(Collectors.toMap(MetadataFlag::key, _ -> "true")))
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
@@ -136,7 +137,11 @@ final class MergedAnswers {
         withRegions(pending, missing -> {
             HostedAccount account = pending.account();
             MergedStreams all = new MergedStreams(
-                    region(pending), own.of(account.name()), account.context().remote(), request.subject());
+                    region(pending),
+                    own.of(account.name()),
+                    account.context().remote(),
+                    request.subject(),
+                    Trash.isHiddenFrom(pending.call()));
             Runnable show = pending.then(() -> {
                 if (infos) {
                     list(pending, request, all.sorted(), missing);
@@ -175,11 +180,24 @@ final class MergedAnswers {
         answer(pending, fields, missing);
     }
 
+    /** A region's own list also has its deleted streams, so its page may end before the client's. */
+    private static int listLimit(List<MergedStreams.Entry> all, int offset) {
+        Map<String, Integer> firsts = new HashMap<>();
+        int from = Pages.from(offset, all.size());
+        for (int i = 0; i < Views.LIST_PAGE && from + i < all.size(); i++) {
+            MergedStreams.Entry entry = all.get(from + i);
+            if (entry.offset() - firsts.computeIfAbsent(entry.region(), _ -> entry.offset()) >= Views.LIST_PAGE) {
+                return i;
+            }
+        }
+        return Views.LIST_PAGE;
+    }
+
     /** A region's share of a page is a run of its own list, so one page from there has it. */
     private void list(
             PendingCall pending, Requests.StreamsPaged request, List<MergedStreams.Entry> all, Set<String> missing) {
         ObjectNode fields = JetStreamJson.object();
-        List<MergedStreams.Entry> page = page(all, request.offset(), Views.LIST_PAGE, fields);
+        List<MergedStreams.Entry> page = page(all, request.offset(), listLimit(all, request.offset()), fields);
         Map<String, byte[]> bodies = new TreeMap<>();
         page.forEach(entry -> bodies.computeIfAbsent(
                 entry.region(),

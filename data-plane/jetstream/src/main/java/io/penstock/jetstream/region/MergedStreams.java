@@ -3,6 +3,7 @@ package io.penstock.jetstream.region;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.catalog.StreamPage;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.protocol.Subjects;
@@ -32,13 +33,17 @@ final class MergedStreams {
     /** Null for all streams. */
     private final String subject;
 
+    private final boolean hidesDeleted;
+
     private final List<Entry> entries = new ArrayList<>();
     private final Map<String, Integer> counts = new HashMap<>();
 
     /** The most promotions in each line, among the entries. */
     private final Map<String, Integer> promotions = new HashMap<>();
 
-    MergedStreams(String own, Iterator<StreamConfig> local, RemoteStreams remote, String subject) {
+    MergedStreams(
+            String own, Iterator<StreamConfig> local, RemoteStreams remote, String subject, boolean hidesDeleted) {
+        this.hidesDeleted = hidesDeleted;
         this.own = own;
         this.local = local;
         this.remote = remote.byName().iterator();
@@ -55,7 +60,10 @@ final class MergedStreams {
     private void add(String region, StreamConfig config) {
         if (StreamPage.lists(config, subject)) {
             Promotion promotion = Promotion.of(config);
-            entries.add(new Entry(region, config.name(), promotion, counts.merge(region, 1, Integer::sum) - 1));
+            int offset = counts.merge(region, 1, Integer::sum) - 1;
+            if (!hidesDeleted || !Trash.holds(config)) {
+                entries.add(new Entry(region, config.name(), promotion, offset));
+            }
             if (promotion.count() > 0) {
                 promotions.merge(promotion.root(), promotion.count(), Math::max);
             }

@@ -14,7 +14,8 @@ public enum OwnError {
     PRODUCER_INVALID(19011, 400),
     MQTT_STREAM(19020, 403),
     PROMOTION_ABORTED(19030, 409),
-    PROMOTION_PENDING(19031, 503);
+    PROMOTION_PENDING(19031, 503),
+    STREAM_DELETED(19040, 409);
 
     private final int code;
     private final int httpCode;

@@ -92,7 +92,7 @@ public final class StandaloneCatalog implements StreamCatalog {
         HostedAccount account = call.account();
         lists.begin(account);
         StreamPage.find(
-                account,
+                call,
                 request,
                 limit,
                 account.context().shared().directory().entries().iterator(),

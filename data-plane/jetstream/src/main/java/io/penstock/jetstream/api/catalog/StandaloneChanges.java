@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DeleteCondition;
-import io.penstock.jetstream.api.request.DeletionProtection;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.DeferredCleanup;
@@ -55,8 +55,7 @@ final class StandaloneChanges {
         StreamChange.begin(queue, call, CREATE, change -> {
             StreamDirectory.Entry existing =
                     account.context().shared().directory().get(name);
-            StreamConfig config =
-                    StreamAdmission.forCreate(account, existing == null ? null : existing.config(), request);
+            StreamConfig config = StreamAdmission.forCreate(call, existing == null ? null : existing.config(), request);
             if (config.numReplicas() > 1) {
                 throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
             }
@@ -137,11 +136,12 @@ final class StandaloneChanges {
     }
 
     void delete(ApiCall call, String name) {
-        Calls.expectEmpty(call);
+        Trash.checkDeleteBody(call);
         HostedGroup solo = hosts.groups().solo().choose(call.account().name(), name);
         StoredStream unopened =
                 solo == null ? null : solo.streams().unopened(call.account().name(), name);
         if (unopened != null) {
+            Calls.expectEmpty(call);
             deleteUnopened(call, solo, unopened);
             return;
         }
@@ -155,7 +155,7 @@ final class StandaloneChanges {
                     if (stream == null) {
                         throw JsError.STREAM_NOT_FOUND.raise();
                     }
-                    DeletionProtection.checkDelete(moved, stream.machine().config());
+                    Trash.checkDelete(moved, stream.machine().config());
                     DeleteCondition.check(
                             moved,
                             stream.machine().config(),

@@ -7,6 +7,7 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.Demotion;
 import io.penstock.jetstream.config.ManagedFields;
@@ -62,9 +63,10 @@ public final class StreamAdmission {
      *
      * @param existing that of the stream with this name, or null
      */
-    public static StreamConfig forCreate(
-            HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
+    public static StreamConfig forCreate(ApiCall call, StreamConfig existing, RequestBodies.StreamRequest request) {
+        HostedAccount account = call.account();
         StreamConfig asked = request.config();
+        Trash.checkNew(call, existing, asked);
         if (existing != null && StreamRole.of(existing).isPromoted() && declares(asked, existing)) {
             return existing;
         }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -33,7 +33,7 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
      * @param streams in the order of their names
      */
     public static <T> void find(
-            HostedAccount account,
+            ApiCall call,
             Requests.StreamsPaged request,
             int limit,
             Iterator<T> streams,
@@ -44,7 +44,11 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         List<T> page = new ArrayList<>();
         int[] total = {0};
         Consumer<T> visit = stream -> {
-            if (lists(config.apply(stream), subject) && total[0]++ >= request.offset() && page.size() < limit) {
+            StreamConfig one = config.apply(stream);
+            if (lists(one, subject)
+                    && !Trash.hides(call, one)
+                    && total[0]++ >= request.offset()
+                    && page.size() < limit) {
                 page.add(stream);
             }
         };
@@ -52,7 +56,7 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
                 () -> done.accept(new StreamPage<>(total[0], Pages.from(request.offset(), total[0]), limit, page));
         BooleanSupplier step = () -> Slices.step(streams, SLICE, visit, end);
         if (step.getAsBoolean()) {
-            account.context().inSlices(step);
+            call.account().context().inSlices(step);
         }
     }
 

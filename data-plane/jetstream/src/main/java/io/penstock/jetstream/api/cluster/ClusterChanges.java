@@ -14,9 +14,9 @@ import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.api.catalog.StreamChange;
 import io.penstock.jetstream.api.request.DeleteCondition;
-import io.penstock.jetstream.api.request.DeletionProtection;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -85,7 +85,7 @@ public final class ClusterChanges {
         StreamChange.begin(queue, call, CREATE, change -> {
             StreamAssignment existing = machine.state().stream(account.name(), name);
             StreamConfig before = existing == null ? null : machine.state().desired(existing);
-            StreamConfig config = StreamAdmission.forCreate(account, before, request);
+            StreamConfig config = StreamAdmission.forCreate(call, before, request);
             if (existing == null) {
                 if (!admits(change, config, null)) {
                     return;
@@ -267,11 +267,11 @@ public final class ClusterChanges {
     // --- delete and move ------------------------------------------------------------------------------------------
 
     void delete(ApiCall call, String name) {
-        RequestBodies.expectEmpty(call);
+        Trash.checkDeleteBody(call);
         StreamChange.begin(queue, call, DELETE, change -> {
             StreamAssignment stream = existing(call, name);
             StreamConfig config = machine.state().desired(stream);
-            DeletionProtection.checkDelete(call, config);
+            Trash.checkDelete(call, config);
             if (DeleteCondition.holds(call, config, GoTime.format(stream.created()))) {
                 commitDelete(change, stream);
                 return;

@@ -148,7 +148,7 @@ public final class StreamLists {
         RequestBodies.Paged request = RequestBodies.optional(call, RequestBodies.Paged.class, options.strict());
         inFlight.begin(call.account());
         StreamPage.find(
-                call.account(),
+                call,
                 new Requests.StreamsPaged(request.offset(), request.subject()),
                 limit,
                 machine.state().accountStreams(call.account().name()).iterator(),

@@ -51,6 +51,7 @@ public final class AccountPolicy {
      */
     public static StreamConfig restore(ApiCall call, StreamConfig given) {
         HostedAccount account = call.account();
+        Trash.checkNew(call, account.streamConfig(given.name()), given);
         // A backup has the raised number, so only its own record counts.
         int declared = given.numReplicas() <= 1 ? 1 : DeclaredReplicas.of(given);
         StreamConfig config = withDeclared(account, create(account, null, given), declared);
@@ -97,6 +98,8 @@ public final class AccountPolicy {
         if (!call.trusted() && call.account().context().awaitsSuccessor(before)) {
             throw JsError.CLUSTER_NOT_AVAIL.raise();
         }
+        Trash.checkFound(call, before);
+        Trash.checkUnmarked(call, asked);
         MetadataFlag.check(asked);
         StreamConfig config = DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
         // An application that declares its stream at each start does not know what was set in the console.

@@ -63,6 +63,7 @@ public final class Calls {
         if (!stream.group().sure()) {
             throw new NotAnsweredHere(stream);
         }
+        Trash.checkFound(call, stream.machine().config());
         if (stream.machine().failure() != null) {
             throw JsError.STREAM_OFFLINE_REASON.raise(stream.machine().failure());
         }

@@ -10,13 +10,13 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * Keeps clients from deleting a protected stream. In an account that the control plane manages, only the control plane can
  * end the protection; in any other account an update of the stream does.
  */
-public final class DeletionProtection {
+final class DeletionProtection {
     private static final String HOW_TO_END = "turn it off in the console, the REST API or Terraform";
 
     private DeletionProtection() {}
 
     /** Refuses a client's request to delete a protected stream. The control plane applies its own rule. */
-    public static void checkDelete(ApiCall call, StreamConfig config) {
+    static void checkDelete(ApiCall call, StreamConfig config) {
         if (DELETION_PROTECTION.isSet(config) && !call.management()) {
             throw JsError.STREAM_DELETE.raise("stream has deletion protection: "
                     + (managed(call) ? HOW_TO_END : "remove " + DELETION_PROTECTION.key() + " from its metadata"));

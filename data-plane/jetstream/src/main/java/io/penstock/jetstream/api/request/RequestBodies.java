@@ -102,9 +102,4 @@ public final class RequestBodies {
         }
         return peer;
     }
-
-    /** Sees to it that a request without a body has none. */
-    public static void expectEmpty(ApiCall call) {
-        Calls.expectEmpty(call);
-    }
 }
