@@ -3476,7 +3476,7 @@ export interface paths {
         put?: never;
         /**
          * Close an organisation
-         * @description Deletes all accounts with their data and cancels the plan. This cannot be undone. Members can still read and pay invoices, and the last one follows after the end of the month. A token also needs `accounts:write`, `streams:write`, `kv:write` and `objects:write`. A protected account gives 409 `deletion_protected`.
+         * @description Deletes all accounts with their data and cancels the plan. This cannot be undone. Members can still read and pay invoices, and the last one follows after the end of the month. A token also needs `accounts:write`, `streams:write`, `kv:write` and `objects:write`. A protected account, stream or bucket gives 409 `deletion_protected`.
          */
         post: operations["closeOrganization"];
         delete?: never;

@@ -8,6 +8,7 @@ import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingBroker;
 import io.penstock.support.mail.MailText;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -59,6 +60,32 @@ class ClosingTest extends PlanTest {
         restrict(tenant, "suspended", "stop_all", "legal");
         assertThat(close(tenant, tenant.api()).code()).isEqualTo("account_suspended");
         succeeded(tenant.api().get(tenant.accountPath()));
+    }
+
+    @Test
+    void aProtectedStreamOrBucketStopsTheClosingAndADeletedOneDoesNot() {
+        Tenant tenant = Tenant.signedUp(base, "guards");
+        String account = tenant.accountPath();
+        succeeded(tenant.api().post(account + "/streams", Map.of("name", "S", "deletion_protection", true)));
+        succeeded(tenant.api().post(account + "/kv", Map.of("name", "b", "deletion_protection", true)));
+
+        Answer refused = close(tenant, tenant.api());
+        assertThat(refused.code()).isEqualTo("deletion_protected");
+        assertThat(refused.text("detail")).contains("KV_b, S.");
+
+        for (String path : List.of("/streams/S", "/kv/b")) {
+            succeeded(tenant.api().patch(account + path, Map.of("deletion_protection", false), "If-Match", "*"));
+        }
+        bean(TestingBroker.class).publish(tenant.account(), "S", "x");
+        succeeded(tenant.api().delete(account + "/streams/S", "If-Match", "*"));
+        succeeded(close(tenant, tenant.api()));
+    }
+
+    @Test
+    void aStreamThatDoesNotAnswerStopsTheClosing() {
+        Tenant tenant = Tenant.signedUp(base, "silent");
+        bean(TestingBroker.class).answers(tenant.account()).on("STREAM.LIST", "total:1,missing:['S']");
+        assertThat(close(tenant, tenant.api()).text("detail")).contains("S of the account", "may be protected");
     }
 
     @Test

@@ -9,7 +9,9 @@ public enum MetadataFlag {
     /** The broker refuses to delete the stream. */
     DELETION_PROTECTION("penstock.deletion_protection", "deletion_protection"),
     /** The broker does not raise the stream's one replica to the project's minimum. */
-    SINGLE_REPLICA("penstock.single_replica", "num_replicas");
+    SINGLE_REPLICA("penstock.single_replica", "num_replicas"),
+    /** The broker hides the stream from clients. No field of the API sets it. */
+    DELETED("penstock.deleted", null);
 
     /** The broker's own note on a promoted mirror, which the API hides too. */
     public static final String PROMOTION_KEY = "penstock.promotion";
@@ -52,6 +54,7 @@ public enum MetadataFlag {
     /** The configuration as the API shows it. */
     public static ObjectNode hidden(JsonNode config) {
         ObjectNode out = SINGLE_REPLICA.set(DELETION_PROTECTION.set(config, false), false);
+        remove(out, DELETED.key);
         FailoverMetadata.INTERNAL.forEach(key -> remove(out, key));
         return out;
     }
@@ -66,7 +69,9 @@ public enum MetadataFlag {
     static void refuseKey(JsonNode body, String key, String apiField) {
         if (body.path("metadata").has(key)) {
             throw ProblemException.invalid(
-                    "metadata", "reserved", "the key " + key + " is reserved; set " + apiField + " instead");
+                    "metadata",
+                    "reserved",
+                    "the key " + key + " is reserved" + (apiField == null ? "" : "; set " + apiField + " instead"));
         }
     }
 }

@@ -42,12 +42,16 @@ class ClientChanges {
 
     private static final Set<String> OPENING = Set.of("stream.create", "stream.restore");
 
+    /** A create counts too, because the event of the delete before it may have been dropped. */
+    private static final Set<String> FREEING = Set.of("stream.delete", "stream.create");
+
     private final AccountService accountService;
     private final Tenancy tenancy;
     private final Locator locator;
     private final Audit audit;
     private final Event<StreamOpened> opened;
     private final Ids ids;
+    private final Trash trash;
     private volatile boolean failing;
 
     ClientChanges(
@@ -56,12 +60,14 @@ class ClientChanges {
             Locator locator,
             Audit audit,
             Ids ids,
+            Trash trash,
             Event<StreamOpened> opened) {
         this.accountService = accountService;
         this.tenancy = tenancy;
         this.locator = locator;
         this.audit = audit;
         this.ids = ids;
+        this.trash = trash;
         this.opened = opened;
     }
 
@@ -106,19 +112,25 @@ class ClientChanges {
 
     /** Writes nothing for an account that has been purged. */
     private void write(String account, List<ClientChange> changes) {
-        tenancy.worker(() -> locator.organizationOfAccount(account))
-                .ifPresent(org -> tenancy.runAs(org, scope -> {
-                    changes.forEach(change -> audit.byClient(scope, client(change), action(change)));
-                    return null;
-                }));
+        tenancy.worker(() -> locator.organizationOfAccount(account)).ifPresent(org -> {
+            tenancy.runAs(org, scope -> {
+                changes.forEach(change -> audit.byClient(scope, client(change), action(change)));
+                return null;
+            });
+            streamsOf(changes, FREEING).forEach(stream -> trash.forgetIfGone(org, account, stream));
+        });
     }
 
     private void announceNewStreams(String account, List<ClientChange> changes) {
-        changes.stream()
-                .filter(change -> change.errorCode() == 0 && change.dropped() == 0 && OPENING.contains(change.action()))
+        streamsOf(changes, OPENING).forEach(stream -> opened.fire(new StreamOpened(account, stream, false)));
+    }
+
+    private static List<String> streamsOf(List<ClientChange> changes, Set<String> actions) {
+        return changes.stream()
+                .filter(change -> change.errorCode() == 0 && change.dropped() == 0 && actions.contains(change.action()))
                 .map(ClientChange::stream)
                 .distinct()
-                .forEach(stream -> opened.fire(new StreamOpened(account, stream, false)));
+                .toList();
     }
 
     private static Audit.Client client(ClientChange change) {

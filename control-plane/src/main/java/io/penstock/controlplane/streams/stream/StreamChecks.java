@@ -62,7 +62,7 @@ class StreamChecks {
         if (NO_SPACE.contains(code)) {
             return deleted.takenBytes() >= ArchiveSetting.reserved(wanted);
         }
-        // A sealed stream keeps its subjects while it is deleted.
+        // A sealed stream that 0.5 deleted has kept its subjects.
         return code == TOO_MANY_STREAMS || (code == OVERLAP && !refused.params().containsKey("streams"));
     }
 

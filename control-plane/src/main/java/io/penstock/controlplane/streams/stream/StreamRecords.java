@@ -107,6 +107,15 @@ public class StreamRecords {
         sql.update("delete from stream_record where account_id = ?1 and name = ?2", account, name);
     }
 
+    /** Leaves the record of a stream that has taken the name since. */
+    void forgetDeleted(StreamRecord row) {
+        sql.update(
+                "delete from stream_record where account_id = ?1 and name = ?2 and created = ?3 and deleted_at is not null",
+                row.account(),
+                row.name(),
+                row.created());
+    }
+
     private static StreamRecord read(ResultSet row) throws SQLException {
         return new StreamRecord(
                 row.getString(1),

@@ -172,7 +172,8 @@ public class Streams {
         if (!wanted.replaceDeleted()) {
             throw ProblemException.of(
                             ErrorCode.ALREADY_EXISTS,
-                            "The name belongs to a deleted one that can still be restored. Restore it with POST "
+                            "The name belongs to a deleted one that can be restored until "
+                                    + ApiJson.format(deleted.purgeAt()) + ". Choose another name, restore it with POST "
                                     + wanted.kind().path(account, wanted.name())
                                     + "/actions/restore, or create with replace_deleted=true to lose it for good.")
                     .at("name", "unique")
@@ -187,6 +188,8 @@ public class Streams {
         JsonNode before = current.info().config();
         ObjectNode config =
                 MetadataFlag.SINGLE_REPLICA.set(merged(before, patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
+        // A restore of the database can bring back a stream that the broker still hides from clients.
+        config = MetadataFlag.DELETED.set(config, false);
         JsonNode replicas = patch.path("num_replicas");
         if (!replicas.isMissingNode() && !ConfigCodec.same(replicas, before.get("num_replicas"))) {
             config = access.creationContext(current.account(), current.name())
@@ -320,10 +323,13 @@ public class Streams {
                     details,
                     () -> trash.close(account, saved));
         } catch (ProblemException refused) {
-            caller.onResource(account, scope -> {
-                trash.forget(account, name);
-                return null;
-            });
+            // A stream that may be closed needs its record, which has the settings for a restore.
+            if (trash.isKnownOpen(account, name)) {
+                caller.onResource(account, scope -> {
+                    trash.forget(account, name);
+                    return null;
+                });
+            }
             throw refused;
         }
     }

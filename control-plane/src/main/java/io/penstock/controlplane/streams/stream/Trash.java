@@ -22,18 +22,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.jboss.logging.Logger;
 
 /**
- * Deleted streams until they are purged. The stream stays in the broker under its name, hidden here and closed there: it takes no more
- * messages (its subjects are exchanged for one that nobody publishes on, its mirror, sources and schedules are suspended), it loses none (no age limit), and its
- * consumers are paused. It is protected, so that no client deletes it for good. A restore gives all of that back.
+ * Keeps deleted streams until they are purged. Such a stream stays in the broker under its name, which hides it from clients. It gives
+ * up its subjects and its age limit, its mirror, sources and schedules are suspended, and its consumers are paused. A restore undoes all
+ * of that.
  */
 @ApplicationScoped
 public class Trash implements DueHandler {
     static final String KIND = "stream.purge";
+    private static final Logger LOG = Logger.getLogger(Trash.class);
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     /** The broker neither copies into a stream with this metadata key nor fires its schedules. */
     private static final String SUSPENDED = "penstock.suspended";
+
+    private static final String CLOSED_PREFIX = "$PENSTOCK.deleted.";
 
     /** Consumers of a deleted stream are paused until long after its purge. */
     private static final Duration PAUSE = Duration.ofDays(3650);
@@ -90,19 +94,35 @@ public class Trash implements DueHandler {
     }
 
     static ObjectNode closed(JsonNode config) {
-        ObjectNode out = MetadataFlag.DELETION_PROTECTION.set(config, true);
+        // The protection is for nodes of 0.5, which do not know the other flag.
+        ObjectNode out = MetadataFlag.DELETED.set(MetadataFlag.DELETION_PROTECTION.set(config, true), true);
         out.withObjectProperty("metadata").put(SUSPENDED, "true");
-        if (config.path("sealed").asBoolean()) {
-            return out;
-        }
         if (!config.hasNonNull("mirror")) {
-            out.putArray("subjects")
-                    .add("$PENSTOCK.deleted." + config.path("name").asText());
+            out.putArray("subjects").add(CLOSED_PREFIX + config.path("name").asText());
         }
         out.remove("mirror_direct");
         out.remove("republish");
         out.put("max_age", 0);
         return out;
+    }
+
+    /** After a failed {@link #close}: whether the broker says that the stream is unchanged. */
+    boolean isKnownOpen(String account, String name) {
+        try {
+            return !isClosed(jetStream.stream(account, name));
+        } catch (ProblemException unknown) {
+            return unknown.code() == ErrorCode.NOT_FOUND;
+        }
+    }
+
+    private static boolean isClosed(StreamInfo info) {
+        if (MetadataFlag.DELETED.isSet(info.config())) {
+            return true;
+        }
+        // Earlier releases set no flag.
+        return info.isMirror() || info.isSealed()
+                ? MetadataFlag.DELETION_PROTECTION.isSet(info.config())
+                : info.subjects().equals(List.of(CLOSED_PREFIX + info.name()));
     }
 
     /** In the transaction of the event. */
@@ -145,6 +165,32 @@ public class Trash implements DueHandler {
     void forget(String account, String name) {
         records.forget(account, name);
         due.remove(KIND, account + "/" + name);
+    }
+
+    /** Forgets a deleted stream that a client has deleted for good. If the broker cannot be asked, the purge does it. */
+    void forgetIfGone(String org, String account, String name) {
+        Optional<StreamRecord> record =
+                tenancy.runAs(org, _ -> records.find(account, name)).filter(one -> one.deletedAt() != null);
+        try {
+            if (record.isPresent() && inBroker(record.get()).isEmpty()) {
+                forget(org, record.get());
+            }
+        } catch (ProblemException failed) {
+            LOG.warnf("cannot check whether deleted stream %s of %s is gone: %s", name, account, failed.toString());
+        }
+    }
+
+    private void forget(String org, StreamRecord record) {
+        tenancy.runAs(org, _ -> {
+            records.forgetDeleted(record);
+            return null;
+        });
+    }
+
+    /** Empty when the stream was removed, or another one has taken its name. */
+    private Optional<StreamInfo> inBroker(StreamRecord record) {
+        return JetStream.ifThere(() -> jetStream.stream(record.account(), record.name()))
+                .filter(record::deleted);
     }
 
     private List<ConsumerInfo> delivering(String account, String stream) {
@@ -195,23 +241,22 @@ public class Trash implements DueHandler {
         if (!over) {
             return;
         }
-        purge(record.get());
-        tenancy.runAs(task.orgId(), scope -> {
-            records.forget(account, name);
-            return null;
-        });
+        Optional<StreamInfo> info = inBroker(record.get());
+        if (info.isPresent() && isClosed(info.get())) {
+            remove(record.get());
+        } else if (info.isPresent()) {
+            // The deletion never reached the broker, or an application reopened the stream on a node of 0.5.
+            LOG.warnf("deleted stream %s of %s is open in the broker, and is kept", name, account);
+        }
+        forget(task.orgId(), record.get());
     }
 
     /** Removes the stream from the broker, unless it was removed or another one has taken its name. */
     void purge(StreamRecord record) {
-        try {
-            if (record.deleted(jetStream.stream(record.account(), record.name()))) {
-                jetStream.call(record.account(), "STREAM.DELETE." + record.name(), null);
-            }
-        } catch (ProblemException absent) {
-            if (absent.code() != ErrorCode.NOT_FOUND) {
-                throw absent;
-            }
-        }
+        inBroker(record).ifPresent(_ -> remove(record));
+    }
+
+    private void remove(StreamRecord record) {
+        var _ = JetStream.ifThere(() -> jetStream.call(record.account(), "STREAM.DELETE." + record.name(), null));
     }
 }

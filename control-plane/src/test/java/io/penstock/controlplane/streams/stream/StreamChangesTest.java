@@ -47,6 +47,37 @@ class StreamChangesTest extends TenantWithBroker {
     }
 
     @Test
+    void aDeletionThatFailsHalfwayCanBeRestored() {
+        ok(post("/streams/S/consumers", "name:'C'"));
+        answers.on("CONSUMER.PAUSE.S.C", error(500, 10051, "failed"));
+        refused(delete("/streams/S"));
+        answers.forget("CONSUMER.PAUSE.S.C");
+
+        assertThat(ok(post("/streams/S/actions/restore", "")).text("subjects.0"))
+                .isEqualTo("s");
+    }
+
+    @Test
+    void thePurgeKeepsAStreamThatAnApplicationHasReopened() throws SQLException {
+        ok(delete("/streams/S"));
+        configure("S", "subjects:['s'],metadata:{}");
+        force("update stream_record set purge_at = now() - interval '1 second' where");
+        bean(Trash.class).run(task(Trash.KIND));
+
+        assertThat(ok(get("/streams/S")).text("state.messages")).isEqualTo("1");
+        force("delete from due_task where kind = 'stream.purge' and");
+    }
+
+    @Test
+    void onlyADeletionHidesAStreamFromClients() {
+        assertThat(refused(patch("/streams/S", "metadata:{'penstock.deleted':'true'}")))
+                .isEqualTo("metadata");
+        configure("S", "metadata:{'penstock.deleted':'true'}");
+        ok(patch("/streams/S", "description:'d'"));
+        assertThat(info("S").metadata().has("penstock.deleted")).isFalse();
+    }
+
+    @Test
     void aNameThatTwoRegionsHaveCanOnlyBeDeletedForGoodInANamedRegion() {
         broker.report(account, "S", "cluster:{name:'default'},conflicts:[{kind:'name',region:'west',stream:'S'}]");
 
