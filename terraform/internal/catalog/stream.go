@@ -215,6 +215,7 @@ func planStorage(ctx context.Context, env *engine.Env, step *engine.PlanStep) er
 		return err
 	}
 	warnOfLostOrigin(ctx, env, step)
+	warnOfDeleted(ctx, env, step)
 	return underCeiling(ctx, env, step)
 }
 

@@ -143,7 +143,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	switch {
 	case api.IsInTrash(err) || isTrashed(object):
 		resp.Diagnostics.AddWarning(fmt.Sprintf("%s %v was deleted and can be restored", r.kind.TypeName(), state["id"]),
-			"It is taken out of the state. To have it back with its data, run the action penstock_restore and import it: applying now would make a new, empty one.")
+			"It is taken out of the state. To have it back with its data, run the action penstock_restore and import it. Until it is purged, it keeps its name.")
 		resp.State.RemoveResource(ctx)
 		return
 	case api.IsGone(err):

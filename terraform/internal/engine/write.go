@@ -117,6 +117,9 @@ func (k *Kind) ExplainExisting(err error, plan kind.Values) error {
 	if api.CodeOf(err) != "already_exists" {
 		return err
 	}
+	if param(err, "recoverable") == true {
+		return errors.New(k.NameInTrash(err, plan))
+	}
 	return fmt.Errorf("%w\nIf it is to be managed here, import it:\n  terraform import %s.<name> '%s'", err, k.TypeName(), k.importID(plan))
 }
 
