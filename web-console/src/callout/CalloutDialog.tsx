@@ -2,8 +2,10 @@ import { useState } from 'react';
 import type { AuthCallout } from '../api/callout';
 import { api } from '../api/client';
 import { useTree, useUsers } from '../api/queries';
+import { usePrincipal } from '../api/resources';
 import { useWrite } from '../api/use-write';
 import { useHere } from '../frame/here';
+import { denied } from '../frame/permissions';
 import { publicKeyProblem } from '../lib/nkey';
 import { Command } from '../ui/Copy';
 import { noteDone } from '../ui/done-notes';
@@ -26,6 +28,8 @@ export function CalloutDialog({ callout, onClose }: Props) {
   const [encrypted, setEncrypted] = useState(Boolean(callout?.xkey));
   const [xkey, setXkey] = useState(callout?.xkey ?? '');
   const [targets, setTargets] = useState(callout?.target_account_ids ?? []);
+  const others = useOtherAccounts();
+  const forbidden = targets.map((id) => others.get(id)).find((target) => target?.denied);
   const save = useWrite({
     // A new target may have had no public key when the accounts were last read.
     changes: ['callout', 'tree'],
@@ -40,6 +44,7 @@ export function CalloutDialog({ callout, onClose }: Props) {
     onClose();
   };
   const noUser = users.length ? 'Choose a user' : 'Create a credential for your service first';
+  const problem = user ? (encrypted ? publicKeyProblem(xkey, 'curve') : null) : `${noUser}.`;
   return (
     <FormDialog
       opened
@@ -49,7 +54,7 @@ export function CalloutDialog({ callout, onClose }: Props) {
         callout ? 'The sentinel stays the same.' : 'Your service will decide every login to this account but its own.'
       }
       act={callout ? 'Save auth callout' : 'Turn on auth callout'}
-      blocked={user ? (encrypted ? publicKeyProblem(xkey, 'curve') : null) : `${noUser}.`}
+      blocked={forbidden ? `You need signing_keys:write on the target ${forbidden.name}.` : problem}
       call={save.call}
       onSubmit={() => user && save.mutate(user.id, { onSuccess: done })}
     >
@@ -87,6 +92,21 @@ export function CalloutDialog({ callout, onClose }: Props) {
   );
 }
 
+/** The organisation's other accounts by id, each with the reason why the person may not make it a target. */
+function useOtherAccounts(): Map<string, { name: string; denied: string | null }> {
+  const here = useHere();
+  const principal = usePrincipal().data;
+  const others = (useTree().data ?? []).filter(
+    ({ org, account }) => org.id === here.org.id && account.id !== here.account.id,
+  );
+  return new Map(
+    others.map(({ org, project, account }) => [
+      account.id,
+      { name: `${account.name}, ${project.name}`, denied: denied(principal, org.id, project.id, 'signing_keys:write') },
+    ]),
+  );
+}
+
 interface TargetProps {
   saved: readonly string[];
   targets: readonly string[];
@@ -94,14 +114,9 @@ interface TargetProps {
 }
 
 function TargetFields({ saved, targets, onChange }: TargetProps) {
-  const here = useHere();
+  const others = useOtherAccounts();
   // A saved target that this person cannot see is listed by its id.
-  const names = new Map<string, string>();
-  for (const { org, project, account } of useTree().data ?? []) {
-    if (org.id === here.org.id && account.id !== here.account.id)
-      names.set(account.id, `${account.name}, ${project.name}`);
-  }
-  const ids = [...new Set([...names.keys(), ...saved])];
+  const ids = [...new Set([...others.keys(), ...saved])];
   return (
     <fieldset className="plain-set">
       <legend className="field-label">Target accounts</legend>
@@ -115,7 +130,8 @@ function TargetFields({ saved, targets, onChange }: TargetProps) {
           key={id}
           checked={targets.includes(id)}
           onChange={(on) => onChange(on ? [...targets, id] : targets.filter((other) => other !== id))}
-          text={<span className="mono break">{names.get(id) ?? id}</span>}
+          text={<span className="mono break">{others.get(id)?.name ?? id}</span>}
+          fixed={targets.includes(id) ? undefined : (others.get(id)?.denied ?? undefined)}
         />
       ))}
     </fieldset>

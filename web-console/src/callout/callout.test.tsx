@@ -55,6 +55,21 @@ it('keeps a target that the person cannot see', async () => {
   expect(state.access.callout).toMatchObject({ xkey: null, target_account_ids });
 });
 
+it('does not offer or save a target on which the person lacks the permission', async () => {
+  const state = withServiceUser();
+  state.otherAccounts = ['saved', 'other'].map((name) => ({ name, project_id: IDS.project }));
+  setCallout(state, { target_account_ids: [idOf('acct', 'saved')] });
+  const { user, client } = renderApp(PAGE, state);
+  await user.click(await button('Edit'));
+  const other = await screen.findByLabelText<HTMLInputElement>(/^other, /);
+  state.access.permissions = ['signing_keys:read'];
+  await client.invalidateQueries({ queryKey: ['principal'] });
+  await screen.findByText(/does not include signing_keys:write/, { selector: '.help' });
+  await user.click(other);
+  expect(other.checked).toBe(false);
+  expect((await button('Save auth callout')).getAttribute('aria-disabled')).toBe('true');
+});
+
 it('does not call a callout off that could not be read', async () => {
   renderApp(PAGE).api.refuse('GET', /auth-callout/, 403, 'permission_denied', 'Not allowed.');
   await screen.findByText(/The auth callout could not be read/);

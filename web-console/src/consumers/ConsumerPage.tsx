@@ -106,6 +106,12 @@ export function ConsumerPage() {
   );
 }
 
+/** The broker keeps this time only in the leader's memory, so a consumer that has moved has none. */
+function lastActive({ consumer_seq: seq, last_active: time }: Consumer['delivered'], now: number): string {
+  if (time) return lastTime(time, now);
+  return big(seq) > 0n ? 'last time unknown' : 'never';
+}
+
 /** What the broker would stop, asked when the dialog opens; until it answers, what the page knows. */
 function useDeleteImpact(account: string, consumer: Consumer, asked: boolean) {
   const query = useQuery({
@@ -263,13 +269,13 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                 <tr>
                   <td className="ink2">Delivered</td>
                   <td className="num bold">{out === null ? <span className="ink3">measuring</span> : rate(out)}</td>
-                  <td className="num ink3">{consumer.delivered.last_active ? lastTime(consumer.delivered.last_active, now) : 'never'}</td>
+                  <td className="num ink3">{lastActive(consumer.delivered, now)}</td>
                 </tr>
                 {consumer.ack_policy === 'none' ? null : (
                   <tr>
                     <td className="ink2">Acknowledged in order</td>
                     <td className="num bold">{acked === null ? <span className="ink3">measuring</span> : rate(acked)}</td>
-                    <td className="num ink3">{consumer.ack_floor.last_active ? lastTime(consumer.ack_floor.last_active, now) : 'never'}</td>
+                    <td className="num ink3">{lastActive(consumer.ack_floor, now)}</td>
                   </tr>
                 )}
                 {consumer.type === 'pull' ? (

@@ -82,7 +82,7 @@ export function consumerColumns(account: string, withStream: boolean, stale: boo
       className: 'num from-desk from-wide',
       cellClassName: 'ink3',
       sortFirst: 'desc',
-      cell: (row) => (row.last_delivered_at ? <Ago time={row.last_delivered_at} /> : 'never'),
+      cell: (row) => (row.last_delivered_at ? <Ago time={row.last_delivered_at} /> : 'none seen'),
     },
   ];
 }

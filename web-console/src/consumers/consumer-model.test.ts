@@ -44,6 +44,11 @@ it('refuses more waits than deliveries and names the wrong one', () => {
   expect(consumerErrors(form({ backoff: '1s soon' })).backoff).toContain('soon');
 });
 
+it('asks for a filter before it starts with the last message of each subject', () => {
+  expect(consumerErrors(form({ deliver: 'last_per_subject' })).filters).toContain('needs a filter');
+  expect(consumerErrors(form({ deliver: 'last_per_subject', filters: ['>'] }))).toEqual({});
+});
+
 it('takes a field back to its default with null', () => {
   const list = changesOf(toConsumer(form({ description: 'x', backoff: '1s', maxDeliver: '3' })), toConsumer(form({ maxDeliver: '3' })));
   expect(toPatch(list)).toEqual({ description: null, backoff: null });

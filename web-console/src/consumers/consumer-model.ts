@@ -159,6 +159,7 @@ export function consumerErrors(form: ConsumerForm): ConsumerErrors {
   note('name', nameProblem(form.name));
   note('metadata', pairsProblem(form.metadata));
   for (const subject of form.filters) note('filters', subjectProblem(subject));
+  if (form.deliver === 'last_per_subject' && form.filters.length === 0) note('filters', 'Last per subject needs a filter. Add > for all subjects.');
   if (form.deliver === 'by_start_sequence' && read.startSeq.state === 'empty') note('startSeq', 'The sequence to start from is needed.');
   if (form.deliver === 'by_start_time' && read.startTime.state === 'empty') note('startTime', 'The time to start from is needed.');
   const waits = valueOf(read.backoff)?.length ?? 0;

@@ -46,6 +46,17 @@ it('shows the account’s limit of pending acks when it is below the declared on
   expect(await screen.findByText(/limit 700/)).toBeTruthy();
 });
 
+it('does not say "never" of a consumer that delivered before it moved', async () => {
+  const state = freightState();
+  Object.assign(consumerOf(state, 'fulfilment'), {
+    delivered: { consumer_seq: '7', stream_seq: '7', last_active: null },
+    ack_floor: { consumer_seq: '0', stream_seq: '0', last_active: null },
+  });
+  renderApp(`${CONSUMERS}/fulfilment`, state);
+  expect((await screen.findByText('last time unknown')).closest('tr')?.textContent).toMatch(/^Delivered/);
+  expect(screen.getByText('never').closest('tr')?.textContent).toMatch(/^Acknowledged/);
+});
+
 it('resumes a paused consumer', async () => {
   const state = freightState();
   const { user } = renderApp(`${CONSUMERS}/nightly-export`, state);
