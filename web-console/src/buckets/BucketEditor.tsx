@@ -19,6 +19,7 @@ import { Conflict } from '../ui/Conflict';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { PageHead } from '../ui/Page';
 import { noteDone } from '../ui/done-notes';
+import { useDeletedNamed } from '../streams/deleted';
 import { BucketFields, type BucketFormApi } from './BucketFields';
 import { KINDS } from './kinds';
 import { useDryRun } from '../api/use-dry-run';
@@ -80,7 +81,8 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
   const form = useForm<BucketForm & Record<string, unknown>>({ initialValues: { ...first }, validateInputOnBlur: true, validate: (values) => bucketErrors(values) }) as BucketFormApi;
   const values = form.values;
   const list = start ? changesOf(toBucket(first), toBucket(values)) : [];
-  const exists = !start && taken.includes(values.name);
+  const deleted = useDeletedNamed(account, `${kind === 'kv' ? 'KV' : 'OBJ'}_${values.name}`);
+  const exists = !start && (deleted !== undefined || taken.includes(values.name));
   const wrong = blockingErrors(form) + (exists && !form.errors.name ? 1 : 0);
 
   const incomplete = exists || Object.keys(bucketErrors(values)).length > 0;
@@ -159,7 +161,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
       ) : (
         <div className="form-grid">
           <form onSubmit={submit} noValidate>
-            <BucketFields form={form} taken={exists} editing={start !== null} />
+            <BucketFields form={form} taken={exists} deleted={deleted} editing={start !== null} />
             <div className="action-bar">
               <Button type="submit" look="primary" blocked={busy ? 'The call is under way.' : wrong ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix` : start && list.length === 0 ? 'Nothing is changed yet.' : null}>
                 {start ? 'Save changes' : `Create ${spec.noun}`}

@@ -1,4 +1,6 @@
 import type { UseFormReturnType } from '@mantine/form';
+import type { DeletedStream } from '../api/types';
+import { NameOfDeleted } from '../streams/DeletedActions';
 import type { BucketForm } from './bucket-model';
 import { textProps, unitProps } from '../lib/form-input';
 import { CheckField, More, TextField } from '../ui/FormFields';
@@ -9,7 +11,7 @@ import { RegionField } from '../regions/RegionField';
 
 export type BucketFormApi = UseFormReturnType<BucketForm & Record<string, unknown>>;
 
-export function BucketFields({ form, taken, editing }: { form: BucketFormApi; taken: boolean; editing: boolean }) {
+export function BucketFields({ form, taken, deleted, editing }: { form: BucketFormApi; taken: boolean; deleted: DeletedStream | undefined; editing: boolean }) {
   const values = form.values;
   const kv = values.kind === 'kv';
   return (
@@ -17,7 +19,7 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
       <div className="form-group">
         <h2>Identity</h2>
         <div>
-          <NameField form={form} taken={taken ? `${values.name} exists already in this account.` : null} free="Free in this account" rule="Letters, digits, _ and -." fixed={editing ? 'Fixed: clients know the bucket by it.' : null} />
+          <NameField form={form} taken={deleted ? <NameOfDeleted row={deleted} /> : taken ? `${values.name} exists already in this account.` : null} free="Free in this account" rule="Letters, digits, _ and -." fixed={editing ? 'Fixed: clients know the bucket by it.' : null} />
           <TextField form={form} path="description" label="Description" optional />
           <MetadataField {...textProps(form, 'metadata')} />
         </div>

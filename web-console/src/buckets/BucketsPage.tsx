@@ -25,6 +25,7 @@ import { useTableKeys } from '../ui/use-table-keys';
 import { KINDS } from './kinds';
 import { SelectionBar } from '../ui/selection/SelectionBar';
 import { useSelection } from '../ui/use-selection';
+import { DeletedCount } from '../streams/DeletedCount';
 import { deleteBuckets } from './bulk-actions';
 
 type Bucket = KvBucket | ObjectBucket;
@@ -152,7 +153,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   );
   return (
     <>
-      <PageHead tab={spec.plural} title={spec.plural} facts={query.data ? <span>{plural(all.length, 'bucket')}, {held}</span> : null} actions={create} />
+      <PageHead tab={spec.plural} title={spec.plural} facts={query.data ? <><span>{plural(all.length, 'bucket')}, {held}</span><DeletedCount account={account} kind={`${kind}_bucket`} /></> : null} actions={create} />
       <Listing
         query={query}
         what={spec.plural}
@@ -189,7 +190,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
           </>
         )}
       </Listing>
-      <SelectionBar selection={selection} noun="bucket" actions={[deleteBuckets(account, kind, no)]} />
+      <SelectionBar selection={selection} noun="bucket" actions={[false, true].map((permanent) => deleteBuckets(account, kind, no, permanent))} />
     </>
   );
 }

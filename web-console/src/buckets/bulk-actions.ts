@@ -2,22 +2,29 @@ import { api, dryBody } from '../api/client';
 import type { KvBucket, ObjectBucket } from '../api/types';
 import { bytes, plural } from '../lib/format';
 import type { BulkAction } from '../ui/selection/action';
-import { deletionPlan, PROTECTED } from '../streams/bulk-actions';
+import { deletionPlan, FOR_GOOD, PROTECTED } from '../streams/bulk-actions';
 import { type Kind, KINDS } from './kinds';
 
-export function deleteBuckets(account: string, kind: Kind, denied: string | null): BulkAction<KvBucket | ObjectBucket> {
+export function deleteBuckets(
+  account: string,
+  kind: Kind,
+  denied: string | null,
+  permanent: boolean,
+): BulkAction<KvBucket | ObjectBucket> {
   const route = `/v1/accounts/{account}/${KINDS[kind].path}/{bucket}` as const;
   return {
-    verb: 'Delete',
+    verb: permanent ? 'Permanently delete' : 'Delete',
     kind: 'destructive',
     denied,
-    consequence:
-      'Reads and writes fail from then on. A bucket that has contents when it is deleted can be restored under Settings, and keeps its name and storage meanwhile.',
+    consequence: permanent
+      ? FOR_GOOD
+      : 'Applications can no longer open them or write to them. A bucket that has contents can be restored under Settings. Meanwhile it keeps its name and counts towards the limits.',
     check: async (bucket) => {
       if (bucket.deletion_protection) return PROTECTED;
-      const params = { path: { account, bucket: bucket.name }, header: { 'If-Match': bucket.etag } };
+      const query = permanent ? { permanent } : {};
+      const params = { path: { account, bucket: bucket.name }, query, header: { 'If-Match': bucket.etag } };
       const { affected, restorable_until: until } = dryBody(
-        await api.DELETE(route, { params: { ...params, query: { dry_run: true } } }),
+        await api.DELETE(route, { params: { ...params, query: { ...query, dry_run: true } } }),
       );
       const values =
         'values' in bucket

@@ -1,98 +1,101 @@
-import { api } from '../api/client';
-import { useRefresh } from '../api/queries';
+import { newIdempotencyKey } from '../api/client';
 import { useDeletedStreams, useOperations } from '../api/resources';
 import type { Account, DeletedStream, Operation } from '../api/types';
-import { bytes, exactTime, fromNow, plural } from '../lib/format';
+import { useDenied } from '../frame/permissions';
+import { big, bytes, exactTime, fromNow, plural } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
-import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
-import { Button } from '../ui/Button';
-import { ErrorLine } from '../ui/ErrorPanel';
+import { bareName, deleteForGood, restoreDeleted } from '../streams/deleted';
+import { DeletedActions } from '../streams/DeletedActions';
+import { type Column, DataTable } from '../ui/DataTable';
 import { Listing } from '../ui/Listing';
 import { Section } from '../ui/Page';
+import type { BulkAction } from '../ui/selection/action';
+import { SelectionBar } from '../ui/selection/SelectionBar';
 import { StateMark, type State } from '../ui/StateMark';
 import { Exact } from '../ui/Tip';
-import { noteDone } from '../ui/done-notes';
-import { DeleteForGood } from './DeleteForGood';
+import { useSelection } from '../ui/use-selection';
 
-const KIND: Record<DeletedStream['kind'], string> = { stream: 'stream', kv_bucket: 'KV bucket', object_bucket: 'object bucket' };
+const KIND = { stream: 'stream', kv_bucket: 'KV bucket', object_bucket: 'object bucket' };
 
-/** Name of a bucket without the prefix of its stream. */
-const bare = (row: DeletedStream) => (row.kind === 'stream' ? row.name : row.name.replace(/^(KV|OBJ)_/, ''));
+const idOf = (row: DeletedStream) => row.name;
+const contents = (row: DeletedStream) => `${plural(big(row.messages), 'message')}, ${bytes(row.bytes)}`;
 
-async function restore(account: string, row: DeletedStream, key: string): Promise<void> {
-  const header = { 'Idempotency-Key': key };
-  if (row.kind === 'stream') await api.POST('/v1/accounts/{account}/streams/{stream}/actions/restore', { params: { path: { account, stream: row.name }, header } });
-  else if (row.kind === 'kv_bucket') await api.POST('/v1/accounts/{account}/kv/{bucket}/actions/restore', { params: { path: { account, bucket: bare(row) }, header } });
-  else await api.POST('/v1/accounts/{account}/objects/{bucket}/actions/restore', { params: { path: { account, bucket: bare(row) }, header } });
+function When({ time }: { time: string }) {
+  const { zone } = usePrefs();
+  return <Exact value={fromNow(time, useNow(10_000))} exact={exactTime(time, zone)} />;
 }
 
-/** Streams and buckets that were deleted and can be had again. */
+const COLUMNS: Column<DeletedStream>[] = [
+  { id: 'name', header: 'Name', cellClassName: 'resource break', cell: bareName },
+  { id: 'kind', header: 'Kind', className: 'from-desk', cellClassName: 'ink2', cell: (row) => KIND[row.kind] },
+  { id: 'contents', header: 'Contents', className: 'num from-desk', cellClassName: 'ink2', cell: contents },
+  {
+    id: 'deleted',
+    header: 'Deleted',
+    className: 'num from-desk',
+    cellClassName: 'ink2',
+    cell: (row) => <When time={row.deleted_at} />,
+  },
+  { id: 'expires', header: 'Expires', className: 'num', cellClassName: 'ink2', cell: (row) => <When time={row.purge_at} /> },
+  {
+    id: 'actions',
+    header: 'Actions',
+    hiddenHeader: true,
+    className: 'num from-desk',
+    cell: (row) => <DeletedActions row={row} />,
+  },
+];
+
+function actions(denied: string | null): BulkAction<DeletedStream>[] {
+  const checkWith = (run: (row: DeletedStream) => Promise<string>) => (row: DeletedStream) =>
+    Promise.resolve({ impact: `${contents(row)}.`, run: () => run(row) });
+  return [
+    {
+      verb: 'Restore',
+      kind: 'plain',
+      denied,
+      consequence: 'They get their subjects and consumers back. Messages older than their maximum age go at once.',
+      check: checkWith((row) => restoreDeleted(row, newIdempotencyKey()).then(() => 'Restored.')),
+    },
+    {
+      verb: 'Permanently delete',
+      kind: 'destructive',
+      denied,
+      consequence: 'This frees their names and their share of the limits. There is no undo. Their snapshots stay.',
+      check: checkWith((row) => deleteForGood(row).then(() => 'Deleted for good.')),
+    },
+  ];
+}
+
+/** The deleted streams and buckets that can be restored. */
 export function DeletedSection({ account }: { account: Account }) {
   const query = useDeletedStreams(account.id);
-  const { zone } = usePrefs();
-  const now = useNow(10_000);
-  const refresh = useRefresh();
-  const call = useCall();
+  const denied = useDenied('streams:write');
+  const selection = useSelection({ scope: account.id, rows: query.data ?? [], id: idOf, name: bareName });
   return (
-    <Section title="Deleted streams and buckets" aside="kept for some days with their messages">
-      <Listing query={query} what="deleted streams" columns={['Name', 'Contents', 'Expires']} rows={1} empty={<p className="small ink3">None to restore.</p>}>
-        {(rows) => (
-          <table style={{ maxWidth: 900 }}>
-            <caption className="vh">Deleted streams and buckets</caption>
-            <thead>
-              <tr>
-                <th>Name</th>
-                <th className="from-desk">Kind</th>
-                <th className="num from-desk">Contents</th>
-                <th className="num from-desk">Deleted</th>
-                <th className="num">Expires</th>
-                <th>
-                  <span className="vh">Actions</span>
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {rows.map((row) => (
-                <tr key={row.name}>
-                  <td className="resource">{bare(row)}</td>
-                  <td className="ink2 from-desk">{KIND[row.kind]}</td>
-                  <td className="num ink2 from-desk">
-                    {plural(row.messages, 'message')}, {bytes(row.bytes)}
-                  </td>
-                  <td className="num ink2 from-desk">
-                    <Exact value={fromNow(row.deleted_at, now)} exact={exactTime(row.deleted_at, zone)} />
-                  </td>
-                  <td className="num ink2">
-                    <Exact value={fromNow(row.purge_at, now)} exact={exactTime(row.purge_at, zone)} />
-                  </td>
-                  <td className="num">
-                    <span className="line row-actions">
-                      <Button
-                        size="compact"
-                        aria-label={`Restore ${bare(row)}`}
-                        blocked={call.busy ? 'A call is under way.' : null}
-                        onClick={async () => {
-                          const done = await call.run(async (key) => {
-                            await restore(account.id, row, key);
-                            await refresh('deleted-streams', 'streams', 'kv', 'objects', 'account');
-                          }, row.name);
-                          if (done) noteDone(`${bare(row)} restored.`);
-                        }}
-                      >
-                        Restore
-                      </Button>
-                      <DeleteForGood account={account.id} row={row} name={bare(row)} />
-                    </span>
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        )}
-      </Listing>
-      {call.error ? <ErrorLine error={call.error} /> : null}
-    </Section>
+    <div id="deleted">
+      <Section title="Deleted streams and buckets" aside="they keep their names and count towards the limits">
+        <Listing
+          query={query}
+          what="deleted streams"
+          columns={['Name', 'Contents', 'Expires']}
+          rows={1}
+          empty={<p className="small ink3">None to restore.</p>}
+        >
+          {(rows) => (
+            <DataTable
+              caption="Deleted streams and buckets"
+              columns={COLUMNS}
+              rows={rows}
+              rowId={idOf}
+              selection={selection}
+            />
+          )}
+        </Listing>
+        <SelectionBar selection={selection} noun="item" actions={actions(denied)} />
+      </Section>
+    </div>
   );
 }
 

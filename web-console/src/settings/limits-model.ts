@@ -34,7 +34,7 @@ export const LIMITS: readonly LimitRow[] = [
   { field: 'js.storage_bytes', name: 'File storage', effect: 'Publishing to file streams is refused.', size: true },
   { field: 'js.memory_bytes', name: 'Memory storage', effect: 'Publishing to memory streams is refused.', size: true },
   { field: 'archive_bytes', name: 'Archive', effect: 'Messages stay on disk; publishing may be refused.', size: true },
-  { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused.', size: false },
+  { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused. Deleted ones count while they can be restored.', size: false },
   { field: 'js.consumers', name: 'Consumers', effect: 'New consumers are refused.', size: false },
   { field: 'js.max_ack_pending', name: 'Unacknowledged per consumer', effect: 'Delivery waits for acks.', size: false },
   { field: 'js.storage_max_stream_bytes', name: 'Maximum file stream size', effect: 'Larger streams are refused.', size: true },

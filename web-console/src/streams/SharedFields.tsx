@@ -10,7 +10,7 @@ import { TrimmedInput } from '../ui/TrimmedInput';
 interface NameProps<Values extends { name: string } & Record<string, unknown>> {
   form: UseFormReturnType<Values>;
   /** What the field says when the name is in use, or null. */
-  taken: string | null;
+  taken: React.ReactNode;
   /** What it says of a good name. */
   free: string;
   /** On edit, why the name stays. */

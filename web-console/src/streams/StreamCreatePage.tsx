@@ -19,6 +19,7 @@ import { PageHead } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
+import { useDeletedNamed } from './deleted';
 import { StreamAside } from './StreamAside';
 import { overlapOf, StreamFields } from './StreamFields';
 import type { StreamFormApi } from './stream-form';
@@ -96,7 +97,8 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   const others = streams.data?.data ?? [];
   const problems = streamErrors(form.values);
   const overlap = overlapOf(config.subjects ?? [], others);
-  const taken = others.some((other) => other.name === form.values.name);
+  const deleted = useDeletedNamed(account, form.values.name);
+  const taken = deleted !== undefined || others.some((other) => other.name === form.values.name);
   const complete = Object.keys(problems).length === 0 && !overlap && !taken;
   const dryRun = useDryRun(['stream', account, config], complete ? 'yes' : 'incomplete', async () =>
     dryBody(await api.POST('/v1/accounts/{account}/streams', { params: { path: { account }, query: { dry_run: true } }, body: config })),

@@ -6,6 +6,8 @@ import { subjectsOverlap } from '../lib/subject';
 import { Button } from '../ui/Button';
 import { Choice, Field } from '../ui/Field';
 import { CheckField, Locked, More, TextField } from '../ui/FormFields';
+import { useDeletedNamed } from './deleted';
+import { NameOfDeleted } from './DeletedActions';
 import { MetadataField, NameField } from './SharedFields';
 import { GuardRails, StorageAndBehaviour } from './StreamFieldsMore';
 import { SubjectInput } from './SubjectInput';
@@ -35,7 +37,7 @@ export function overlapOf(subjects: readonly string[], others: readonly Stream[]
 export function StreamFields({ form, others, account, editing }: Props) {
   return (
     <>
-      <Identity form={form} others={others} editing={editing} />
+      <Identity form={form} others={others} account={account} editing={editing} />
       <Input form={form} others={others} account={account} editing={editing} />
       <Retention form={form} editing={editing} />
       <StorageAndBehaviour form={form} editing={editing} />
@@ -45,14 +47,15 @@ export function StreamFields({ form, others, account, editing }: Props) {
   );
 }
 
-function Identity({ form, others, editing }: Pick<Props, 'form' | 'others' | 'editing'>) {
+function Identity({ form, others, account, editing }: Props) {
   const values = form.values;
+  const deleted = useDeletedNamed(account, values.name);
   const taken = !editing && others.some((other) => other.name === values.name);
   return (
     <div className="form-group">
       <h2>Identity</h2>
       <div>
-        <NameField form={form} taken={taken ? `${values.name} exists already in this account.` : null} free="Free in this account" fixed={editing ? 'Fixed: clients and consumers know the stream by it.' : null} />
+        <NameField form={form} taken={taken ? `${values.name} exists already in this account.` : deleted && <NameOfDeleted row={deleted} />} free="Free in this account" fixed={editing ? 'Fixed: clients and consumers know the stream by it.' : null} />
         <TextField form={form} path="description" label="Description" optional />
         <MetadataField {...textProps(form, 'metadata')} help="Name and value, one a line. The broker keeps them with the stream." />
       </div>

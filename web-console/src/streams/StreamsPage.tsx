@@ -24,6 +24,7 @@ import { changed, SampleWords, sortIn, sortText, TextFilter } from './list-parts
 import { streamColumns } from './stream-columns';
 import { SelectionBar } from '../ui/selection/SelectionBar';
 import { useSelection } from '../ui/use-selection';
+import { DeletedCount } from './DeletedCount';
 import { useStreamActions } from './bulk-actions';
 
 const VIEW_WORDS = { needs_look: 'needs a look', workqueue: 'work queues', idle: 'no consumer', buckets: 'bucket streams' };
@@ -99,6 +100,7 @@ export function StreamsPage() {
                   ? `${count(first.totals.without_leader)} without a leader`
                   : `${shortCount(first.totals.messages)} ${Number(first.totals.messages) === 1 ? 'message' : 'messages'}, ${bytes(first.totals.bytes)} stored`}
               </span>
+              <DeletedCount account={account} kind="stream" />
               <SampleWords sample={first.sample} />
             </>
           ) : null

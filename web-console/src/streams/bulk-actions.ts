@@ -8,6 +8,8 @@ import { gapWords, neighboursOf } from './relation-words';
 const STREAM = '/v1/accounts/{account}/streams/{stream}';
 
 export const PROTECTED = 'Deletion protection is on.';
+export const FOR_GOOD =
+  'Their contents and consumers go at once, which frees their names and their share of the limits. There is no undo.';
 
 /** The part of a deletion's plan that streams and buckets share. */
 export async function deletionPlan(account: string, stream: string, contents: string, restorable: boolean) {
@@ -36,6 +38,29 @@ export async function deletionPlan(account: string, stream: string, contents: st
 export function useStreamActions(account: string): BulkAction<StreamSummary>[] {
   const denied = useDenied('streams:write');
   const read = async (stream: string) => body(await api.GET(STREAM, { params: { path: { account, stream } } }));
+  const deletion = (permanent: boolean): BulkAction<StreamSummary> => ({
+    verb: permanent ? 'Permanently delete' : 'Delete',
+    kind: 'destructive',
+    denied,
+    consequence: permanent
+      ? FOR_GOOD
+      : 'Their consumers stop. A stream that has messages can be restored under Settings. Meanwhile it keeps its name and counts towards the limits.',
+    check: async ({ name }) => {
+      const stream = await read(name);
+      if (stream.deletion_protection) return PROTECTED;
+      const query = permanent ? { permanent } : {};
+      const params = { path: { account, stream: name }, query, header: { 'If-Match': stream.etag } };
+      const { affected, restorable_until: until } = dryBody(
+        await api.DELETE(STREAM, { params: { ...params, query: { ...query, dry_run: true } } }),
+      );
+      const contents = `${plural(big(affected.messages), 'message')}, ${bytes(affected.bytes)}, ${plural(affected.consumers, 'consumer')}`;
+      return {
+        ...(await deletionPlan(account, name, contents, Boolean(until))),
+        managed: Boolean(stream.managed_fields?.length),
+        run: () => api.DELETE(STREAM, { params }).then(() => 'Deleted.'),
+      };
+    },
+  });
   return [
     {
       verb: 'Purge',
@@ -59,26 +84,7 @@ export function useStreamActions(account: string): BulkAction<StreamSummary>[] {
         };
       },
     },
-    {
-      verb: 'Delete',
-      kind: 'destructive',
-      denied,
-      consequence:
-        'Their consumers stop. A stream that has messages when it is deleted can be restored under Settings, and keeps its name and storage meanwhile.',
-      check: async ({ name }) => {
-        const stream = await read(name);
-        if (stream.deletion_protection) return PROTECTED;
-        const params = { path: { account, stream: name }, header: { 'If-Match': stream.etag } };
-        const { affected, restorable_until: until } = dryBody(
-          await api.DELETE(STREAM, { params: { ...params, query: { dry_run: true } } }),
-        );
-        const contents = `${plural(big(affected.messages), 'message')}, ${bytes(affected.bytes)}, ${plural(affected.consumers, 'consumer')}`;
-        return {
-          ...(await deletionPlan(account, name, contents, Boolean(until))),
-          managed: Boolean(stream.managed_fields?.length),
-          run: () => api.DELETE(STREAM, { params }).then(() => 'Deleted.'),
-        };
-      },
-    },
+    deletion(false),
+    deletion(true),
   ];
 }

@@ -75,7 +75,8 @@ export const streamsRoutes = [
       ),
   }),
   routes(`${ACCOUNT}/streams/{stream}`, {
-    GET: read,
+    // A permanent delete is checked against this answer, and a deleted stream has no version.
+    GET: (call) => (call.query.permanent && call.state.deletedStreams.has(call.id) ? undefined : read(call)),
     'dry:PATCH': (call) => dryRun(read(call)),
     PATCH: (call) => {
       Object.assign(entryOf(call).stream, call.body);
@@ -84,10 +85,12 @@ export const streamsRoutes = [
     },
     'dry:DELETE': (call) => {
       const { messages, bytes, consumer_count: consumers } = read(call).state;
-      return { affected: { messages, bytes, consumers }, restorable_until: iso(call.now + 7 * DAY) };
+      const until = call.query.permanent ? null : iso(call.now + 7 * DAY);
+      return { affected: { messages, bytes, consumers }, restorable_until: until };
     },
     DELETE: (call) => {
-      call.state.deletedStreams.set(call.id, { entry: entryOf(call), at: call.now });
+      if (call.query.permanent) call.state.deletedStreams.delete(call.id);
+      else call.state.deletedStreams.set(call.id, { entry: entryOf(call), at: call.now });
       call.state.streams.delete(call.id);
     },
     'POST /actions/restore': (call) => {

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'react';
 import { count, plural } from '../../lib/format';
 import { Button } from '../Button';
 import { Dialog } from '../Dialog';
-import { PlainField } from '../FormFields';
+import { CheckField, PlainField } from '../FormFields';
 import { StateMark } from '../StateMark';
 import { usePauseEnd } from '../use-pause-end';
 import { type Consent, type Item, neededBy, staying, withConsent } from './batch';
@@ -48,6 +48,25 @@ function Items({ items }: { items: readonly Item[] }) {
   );
 }
 
+function ManagedQuestion(props: { number: number; answer: boolean | null; onAnswer: (include: boolean) => void }) {
+  const option = (include: boolean, label: string) => (
+    <label className="check">
+      <input type="radio" name="managed" checked={props.answer === include} onChange={() => props.onAnswer(include)} />
+      {label}
+    </label>
+  );
+  return (
+    <fieldset className="plain-set">
+      <legend className="field-label">Terraform may own {count(props.number)} of these</legend>
+      <span className="help tiny ink3">
+        They have managed fields, which the console and the REST API set too. Terraform recreates what it owns.
+      </span>
+      {option(true, 'Include them')}
+      {option(false, 'Skip them')}
+    </fieldset>
+  );
+}
+
 interface Props<Row> {
   job: Job<Row>;
   noun: string;
@@ -55,11 +74,11 @@ interface Props<Row> {
   onClose: (done: string[]) => void;
 }
 
-/** Shows the impact on each item, asks for confirmation, and then shows each result. */
+/** Asks its questions above the impact on each item, and then shows each result. */
 export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
   const { verb, kind, consequence } = job.action;
   const { items: checked, phase, run, stop } = useBatch(job);
-  const [consent, setConsent] = useState<Consent>({ managed: false, needed: false });
+  const [consent, setConsent] = useState<Consent>({ managed: null, needed: false });
   const [typed, setTyped] = useState('');
   const pause = usePauseEnd();
   const leave = useRef<HTMLButtonElement>(null);
@@ -71,10 +90,12 @@ export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
 
   const items = phase === 'checked' ? withConsent(checked, consent) : checked;
   const ready = items.filter(({ state }) => state === 'ready').length;
+  const managed = checked.filter(({ plan }) => plan?.managed).length;
   const phrase = `${verb.toLowerCase()} ${ready}`;
   const whyBlocked = () => {
     if (phase !== 'checked') return 'The check is under way.';
     if (ready === 0) return `Every ${noun} is skipped.`;
+    if (managed && consent.managed === null) return 'Say whether to include those that Terraform may own.';
     if (kind === 'timed' && !pause.until) return 'Say until when.';
     return kind === 'destructive' && typed.trim().toLowerCase().replace(/\s+/g, ' ') !== phrase
       ? `Type ${phrase} first.`
@@ -85,16 +106,6 @@ export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
   };
   const close =
     phase === 'running' ? stop : () => onClose(items.filter(({ state }) => state === 'done').map(({ id }) => id));
-  const option = (key: keyof Consent, label: string) => (
-    <label className="check">
-      <input
-        type="checkbox"
-        checked={consent[key]}
-        onChange={(event) => setConsent({ ...consent, [key]: event.target.checked })}
-      />
-      {label}
-    </label>
-  );
 
   return (
     <Dialog
@@ -125,18 +136,22 @@ export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
         </>
       }
     >
-      <Items items={items} />
       {phase === 'checked' ? (
         <>
-          {items.some(({ plan }) => plan?.managed)
-            ? option(
-                'managed',
-                'Include those with managed fields. Terraform or the console set them, and Terraform will recreate what it manages.',
-              )
-            : null}
-          {items.some((item) => staying(item, items).length)
-            ? option('needed', 'Include those that something else needs.')
-            : null}
+          {managed ? (
+            <ManagedQuestion
+              number={managed}
+              answer={consent.managed}
+              onAnswer={(answer) => setConsent({ ...consent, managed: answer })}
+            />
+          ) : null}
+          {items.some((item) => staying(item, items).length) ? (
+            <CheckField
+              checked={consent.needed}
+              onChange={(needed) => setConsent({ ...consent, needed })}
+              text="Include those that something else needs."
+            />
+          ) : null}
           {kind === 'timed' && ready > 0 ? pause.fields : null}
           {kind === 'destructive' && ready > 0 ? (
             <form
@@ -150,6 +165,7 @@ export function BatchDialog<Row>({ job, noun, onClose }: Props<Row>) {
           ) : null}
         </>
       ) : null}
+      <Items items={items} />
     </Dialog>
   );
 }

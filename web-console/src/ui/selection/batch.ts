@@ -1,4 +1,4 @@
-import { asApiError } from '../../api/error';
+import { type ApiError, asApiError } from '../../api/error';
 import { CHANGED, type Dependent, type Plan } from './action';
 
 export interface Item {
@@ -11,7 +11,8 @@ export interface Item {
 
 /** The kinds of items that the person has chosen to include. */
 export interface Consent {
-  managed: boolean;
+  /** Null until the person has answered. Meanwhile those items show as ready. */
+  managed: boolean | null;
   needed: boolean;
 }
 
@@ -31,7 +32,7 @@ export function staying(item: Item, items: readonly Item[]): Dependent[] {
 export function withConsent(items: readonly Item[], consent: Consent): readonly Item[] {
   const next = items.map((item) => {
     if (item.state !== 'ready') return item;
-    if (item.plan?.managed && !consent.managed) return skipped(item, 'It has managed fields.');
+    if (item.plan?.managed && consent.managed === false) return skipped(item, 'Terraform may own it.');
     const dependents = consent.needed ? [] : staying(item, items);
     return dependents.length ? skipped(item, neededBy(dependents)) : item;
   });
@@ -50,8 +51,19 @@ export function dependentsFirst(items: readonly Item[]): Item[] {
   return items.flatMap(visit);
 }
 
+const isGone = ({ code }: ApiError) => code === 'not_found' || code === 'deleted_recoverable';
+const GONE = 'It was deleted meanwhile.';
+
+/** Why an item whose check was refused is skipped. */
+export function reasonToSkip(thrown: unknown): string {
+  const error = asApiError(thrown);
+  return isGone(error) ? GONE : error.message;
+}
+
 export function failure(item: Item, thrown: unknown): Item {
-  const { status, code, message } = asApiError(thrown);
+  const error = asApiError(thrown);
+  if (isGone(error)) return skipped(item, GONE);
+  const { status, code, message } = error;
   if (code === 'no_answer' || status >= 500)
     return { ...item, state: 'unknown', text: `${message} Look at it before you try again.` };
   return { ...item, state: 'failed', text: status === 412 ? CHANGED : message };

@@ -83,22 +83,25 @@ it('deletes twenty streams by keyboard through a rate limit, and keeps the resul
   expect(writes(api)).toHaveLength(21);
 });
 
-it('skips protected, needed and managed streams, and includes only what is agreed', async () => {
+it('skips protected and needed streams, asks once about managed ones, and includes only what is agreed', async () => {
   const { api } = renderApp(
     `${A}/streams`,
     withStreams({ A: {}, B: { deletion_protection: true }, C: { managed_fields: ['max_age'] } }),
   );
   bMirrorsA(api);
   await onAll('Delete');
-  await screen.findByText('3 skipped');
+  await screen.findByText('1 ready, 2 skipped');
+  await confirm('delete 1');
+  expect(screen.getByText('1 ready, 2 skipped')).toBeTruthy();
+  await tick('Skip them');
   expect(items()).toEqual([
     'ASkippedNeeded by B.',
     'BSkippedDeletion protection is on.',
-    'CSkippedIt has managed fields.',
+    'CSkippedTerraform may own it.',
   ]);
   await tick(/something else needs/);
   await screen.findByText('1 ready, 2 skipped');
-  await tick(/with managed fields/);
+  await tick('Include them');
   await confirm('delete 2');
   await press('Close');
   expect(writes(api)).toEqual(['DELETE /streams/A', 'DELETE /streams/C']);
@@ -123,6 +126,36 @@ it.each(['Purge', 'Delete'])('%s spares a stream that changed after the check', 
   await confirm(`${verb.toLowerCase()} 2`);
   await screen.findByText('1 done, 1 failed');
   expect(items()[0]).toBe('AFailedIt was changed or created again after the check.');
+});
+
+it('skips a stream that was deleted meanwhile', async () => {
+  const { api } = renderApp(`${A}/streams`, withStreams({ A: {}, B: {}, C: {} }));
+  api.refuse('GET', /streams\/A$/, 410, 'deleted_recoverable', 'POST brings it back.');
+  api.refuse('DELETE', /B$/, 404, 'not_found', 'Not found.', ({ query }) => !query.dry_run);
+  await onAll('Delete');
+  await confirm('delete 2');
+  await screen.findByText('1 done, 2 skipped');
+  expect(items().slice(0, 2)).toEqual(['ASkippedIt was deleted meanwhile.', 'BSkippedIt was deleted meanwhile.']);
+});
+
+it('deletes a selection permanently, living or deleted', async () => {
+  const { state } = renderApp(`${A}/streams`, withStreams({ A: {}, B: {}, C: {} }));
+  await tick('Select A');
+  await press('Permanently delete');
+  await screen.findByText(/No undo/);
+  await confirm('permanently delete 1');
+  await press('Close');
+  await onAll('Delete');
+  await confirm('delete 2');
+  await press('Close');
+  expect([...state.deletedStreams.keys()]).toEqual(['B', 'C']);
+
+  fireEvent.click(await screen.findByText('2 deleted, still counted in the limits'));
+  await screen.findByText('Deleted streams and buckets', { selector: 'caption' });
+  await onAll('Permanently delete');
+  await confirm('permanently delete 2');
+  await screen.findByText('2 done');
+  expect(state.deletedStreams.size).toBe(0);
 });
 
 it('stops before the next item', async () => {

@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from 'react';
-import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Selection } from '../use-selection';
 import type { BulkAction } from './action';
@@ -9,6 +8,7 @@ import {
   failure,
   type Item,
   neededBy,
+  reasonToSkip,
   skipped,
   staying,
   withConsent,
@@ -64,7 +64,7 @@ export function useBatch<Row>({ action, selection }: Job<Row>) {
           () => action.check(row, selection.rows),
           signal,
           () => show({ ...item, text: WAITING }),
-        ).catch((error: unknown) => asApiError(error).message);
+        ).catch(reasonToSkip);
         if (signal.aborted) return;
         show(typeof plan === 'string' ? skipped(item, plan) : { ...item, state: 'ready', text: plan.impact, plan });
       }
