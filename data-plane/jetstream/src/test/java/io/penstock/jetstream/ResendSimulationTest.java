@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +162,7 @@ class ResendSimulationTest {
             fault(3000 + cluster.nodes.random().nextInt(5000));
         }
         assertAnswersAreTrue();
+        assertThat(senders).allMatch(each -> each.foundLost == 0);
     }
 
     private void startWithGateways() {
@@ -193,6 +195,30 @@ class ResendSimulationTest {
         changed.run();
         run(500, false);
         assertThat(sender.sent.getFirst().answers).containsExactly(ack(1));
+    }
+
+    @Test
+    void aPublishThatWaitsOutACheckForAPromotionIsNotReportedAsLost() {
+        startWithGateways();
+        var hosts = cluster.members.get(remoteLeader()).host.hosts();
+        var remote = hosts.accounts().get("A").remoteToChange();
+        Runnable changed = () -> hosts.withAccount("A")
+                .forEach(host -> host.execute(() -> host.account("A").streams().regionsChanged()));
+        remote.await("west", "S", Standing.Doubt.RECONNECTED);
+        changed.run();
+        run(100, false);
+        sender.publish("0");
+        run(3200, false);
+        // Their answers fill a batch, which overtakes that of the first attempt.
+        IntStream.range(1, 900).forEach(i -> sender.publish(Integer.toString(i)));
+        run(500, false);
+        remote.stopAwaiting("west", "S");
+        changed.run();
+        run(4000, false);
+
+        assertAnswersAreTrue();
+        assertThat(sender.repeats).isOne();
+        assertThat(sender.foundLost).isZero();
     }
 
     private void assertAnswersAreTrue() {
@@ -348,6 +374,7 @@ class ResendSimulationTest {
         run(3500, false);
 
         assertThat(publish.answers).containsExactly(ack(1));
+        run(3500, false);
         assertThat(sender.foundLost).isEqualTo(1);
     }
 

@@ -70,6 +70,18 @@ public final class RequestQueue {
         }
     }
 
+    /** The oldest request at a silence. A leader that was only slow answers both of its transmissions, in either order. */
+    private static final class Suspect {
+        final long number;
+        final long silentAttempt;
+        long copyAnsweredAt = NEVER;
+
+        Suspect(long number, long silentAttempt) {
+            this.number = number;
+            this.silentAttempt = silentAttempt;
+        }
+    }
+
     private final Sender sender;
     private final long generation;
     private final LongConsumer freed;
@@ -111,12 +123,15 @@ public final class RequestQueue {
     /** Whether this attempt began because the leader was silent, and has had no answer. */
     private boolean afterSilence;
 
+    /** Null unless a request may have been lost. */
+    private Suspect suspect;
+
     /** Requests that were added later than this wait. Only the sender's thread uses it. */
     private long heldAfter = NONE;
 
     /**
      * @param freed gets the bytes of requests that have left the queue
-     * @param foundLost runs when a leader answers a request only because it was sent again after a silence
+     * @param foundLost runs when a leader has answered a request only because it was sent again after a silence
      */
     public RequestQueue(Sender sender, long generation, LongConsumer freed, Runnable foundLost) {
         this.sender = sender;
@@ -130,6 +145,7 @@ public final class RequestQueue {
     public synchronized void leaderChanged(boolean canReach, long newTerm, long now) {
         reachable = canReach;
         term = newTerm;
+        suspect = null;
         retryAt = now;
         refusals = 0;
         turnsBegan = open.isEmpty() ? turnsBegan : now;
@@ -254,6 +270,7 @@ public final class RequestQueue {
             unwanted.clear();
             forgetOld(open, now);
             forgetOld(abandoned, now);
+            reportIfLost(work, now);
             resendAfterSilence(now);
             if (!unsent.isEmpty() && waitingSince == NEVER) {
                 waitingSince = now;
@@ -281,10 +298,31 @@ public final class RequestQueue {
                 && (openBytes < SMALL_WINDOW_BYTES || open.size() == 1)
                 && open.values().stream().noneMatch(request -> request.kind == RequestId.Kind.PULL)) {
             boolean wasProbing = probing;
+            suspect = new Suspect(oldest(open).number, attempt);
             rewind();
             // Requests that waited behind a probe would time out at a leader that is only slow.
             probing = wasProbing;
             afterSilence = true;
+        }
+    }
+
+    private void reportIfLost(List<Runnable> work, long now) {
+        if (awaitsVerdict() && now - suspect.copyAnsweredAt >= SILENCE_NANOS) {
+            suspect = null;
+            work.add(foundLost);
+        }
+    }
+
+    private boolean awaitsVerdict() {
+        return suspect != null && suspect.copyAnsweredAt != NEVER;
+    }
+
+    private void judgeSuspect(Answer answer, long now) {
+        if (answer.attempt() == suspect.silentAttempt) {
+            suspect = null;
+        } else if (answer.attempt() > suspect.silentAttempt
+                && (answer.outcome() == Outcome.STORED || answer.outcome() == Outcome.DONE)) {
+            suspect.copyAnsweredAt = now;
         }
     }
 
@@ -366,14 +404,12 @@ public final class RequestQueue {
         List<Runnable> work = new ArrayList<>(answers.size());
         synchronized (this) {
             for (Answer answer : answers) {
+                if (suspect != null && suspect.number == answer.number()) {
+                    judgeSuspect(answer, now);
+                }
                 OpenRequest request = open.get(answer.number());
                 request = request == null ? abandoned.get(answer.number()) : request;
                 if (request != null) {
-                    // A leader that was only slow answers the earlier transmission first.
-                    boolean taken = answer.outcome() == Outcome.STORED || answer.outcome() == Outcome.DONE;
-                    if (afterSilence && taken && answer.attempt() == attempt && request.copies > 1) {
-                        work.add(foundLost);
-                    }
                     take(request, answer, work, now);
                 }
             }
@@ -487,6 +523,6 @@ public final class RequestQueue {
 
     /** Whether the queue can be dropped. After a timeout it stays for a while, so that later requests fail quickly. */
     public synchronized boolean isIdle() {
-        return open.isEmpty() && abandoned.isEmpty() && unwanted.isEmpty() && waitingSince == NEVER;
+        return open.isEmpty() && abandoned.isEmpty() && unwanted.isEmpty() && waitingSince == NEVER && !awaitsVerdict();
     }
 }

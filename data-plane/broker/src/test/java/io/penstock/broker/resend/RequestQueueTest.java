@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestQueueTest {
     private static final long SECOND = 1_000_000_000L;
@@ -166,16 +168,22 @@ class RequestQueueTest {
         stepAfter(1);
         stepAfter(10 * SECOND);
         answer(resent.getFirst(), Outcome.STORED);
+        assertThat(queue.isIdle()).isFalse();
+        stepAfter(3 * SECOND);
 
-        assertThat(events).containsExactly("resent a", "found lost", "answered a");
+        assertThat(events).containsExactly("resent a", "answered a", "found lost");
+        assertThat(queue.isIdle()).isTrue();
     }
 
-    @Test
-    void aSlowAnswerIsNotReportedAsLost() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSlowAnswerIsNotReportedAsLost(boolean overtaken) {
         RequestId first = add("a", Policy.REPEATABLE);
         stepAfter(3 * SECOND);
-        answer(first, Outcome.STORED);
-        answer(resent.getFirst(), Outcome.STORED);
+        answer(overtaken ? resent.getFirst() : first, Outcome.STORED);
+        stepAfter(3 * SECOND - 1);
+        answer(overtaken ? first : resent.getFirst(), Outcome.STORED);
+        stepAfter(3 * SECOND);
 
         assertThat(events).containsExactly("resent a", "answered a");
     }

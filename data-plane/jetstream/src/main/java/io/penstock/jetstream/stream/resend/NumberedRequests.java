@@ -234,7 +234,6 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         }
     }
 
-    /** They stay ahead of their resent copies. A sender reports a request as lost if a copy is answered first. */
     private void postpone(List<Request> requests) {
         synchronized (bySender) {
             scheduleConfirmation();
