@@ -148,6 +148,25 @@ class RestoredInterestClusterTest {
         assertThat(deleteIfCreated(cluster.info("S").get("created").asText())).contains("\"success\":true");
     }
 
+    /** Standbys, mirrors and sources take a stream with another identity for a new one. */
+    @Test
+    void aRestoredStreamKeepsItsIdentityInAMove() throws InterruptedException {
+        replicas = 1;
+        start(17);
+        restoreAndDeleteOwn("");
+        String identity = identity();
+
+        assertThat(cluster.update("S", 3, "s.*", json("'retention':'interest'")).get("error"))
+                .isNull();
+        cluster.nodes.run(20 * SECOND);
+        assertThat(replicas()).hasSize(3);
+        assertThat(identity()).isEqualTo(identity);
+    }
+
+    private String identity() {
+        return cluster.members.get(cluster.leader("S")).host.stream("S").identity();
+    }
+
     private String deleteIfCreated(String time) {
         return cluster.request(
                         cluster.router, 5 * SECOND, "$JS.API.STREAM.DELETE.S", "", "Penstock-If-Stream", time + " 0")

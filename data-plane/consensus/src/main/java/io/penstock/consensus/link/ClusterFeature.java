@@ -88,6 +88,8 @@ public enum ClusterFeature {
     RESENT_IMPORTS(17),
     /** A superseded stream records its successor, and stores no more markers. */
     SUPERSESSION(17),
+    /** The metadata keeps the creation time of a stream that is restored or adopted. */
+    CREATION_TIMES(17),
     /** An origin records where each of its leaders began. */
     EPOCHS(17),
     /** Each leader sends a consumer's new dead letters under a producer id of its own. */

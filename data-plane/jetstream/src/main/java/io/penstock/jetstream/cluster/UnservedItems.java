@@ -108,7 +108,7 @@ public final class UnservedItems implements KeptItems {
         loop.schedule(2 * TIMEOUT.toNanos(), () -> fail(done, "the group's leader has changed: list the items again"));
         assign(
                 new PeerRequest.Assign(
-                        stream.account(), stream.config(), group.context().assignedName(), 0),
+                        stream.account(), stream.config(), group.context().assignedName(), 0, stream.created()),
                 done,
                 () -> {});
     }
@@ -134,7 +134,7 @@ public final class UnservedItems implements KeptItems {
             done.complete(null);
         } else {
             assign(
-                    new PeerRequest.Assign(stream.account(), stream.config(), stream.group(), missing.generation()),
+                    new PeerRequest.Assign(stream.account(), stream.config(), stream.group(), missing.generation(), 0),
                     done,
                     () -> done.complete(null));
         }

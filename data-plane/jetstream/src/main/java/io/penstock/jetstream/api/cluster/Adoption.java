@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.cluster;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -104,7 +105,7 @@ public final class Adoption {
                 .forEach(solo -> streams.addAll(solo.streams().all()));
         Consumer<StreamMachine> addIfUnknown = stream -> {
             if (stream.generation() == 0 && stream.phase() != Phase.IMPORTING && stream.failure() == null) {
-                found.add(new PeerRequest.Adopt(stream.account(), stream.config()));
+                found.add(new PeerRequest.Adopt(stream.account(), stream.config(), stream.created()));
             }
         };
         Slices.forEach(host.loop(), streams.iterator(), addIfUnknown, done);
@@ -157,6 +158,7 @@ public final class Adoption {
     /** Assigns a stream that an operator restores, or starts empty in the place of a missing one. */
     private void assign(PeerRequest.Assign request, Consumer<PeerRequest.AdoptReply> reply) {
         String name = request.config().name();
+        var stream = new PeerRequest.Adopt(request.account(), request.config(), request.created());
         StreamAssignment existing = machine.state().stream(request.account(), name);
         String refusal = null;
         if ((existing == null ? 0 : existing.generation()) != request.replaces()) {
@@ -164,7 +166,7 @@ public final class Adoption {
         } else if (machine.state().replicas(request.group()).isEmpty()) {
             refusal = "the cluster has no group " + request.group();
         } else if (existing == null) {
-            refusal = overlap(new PeerRequest.Adopt(request.account(), request.config()));
+            refusal = overlap(stream);
         }
         if (refusal != null) {
             reply.accept(new PeerRequest.AdoptReply(null, refusal));
@@ -174,8 +176,7 @@ public final class Adoption {
         if (existing != null) {
             records.add(new MetaRecord.StreamDeleted(request.account(), name, request.replaces()));
         }
-        records.add(new MetaRecord.StreamSet(
-                request.account(), name, 0, JetStreamJson.write(request.config()), request.group(), null));
+        records.add(record(hosts.control(), request.group(), stream));
         machine.propose(records, new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {
@@ -198,6 +199,13 @@ public final class Adoption {
         }
     }
 
+    /** A move gives a stream the creation time of its assignment, and its copies take another time for another stream. */
+    static MetaRecord record(GroupHost control, String group, PeerRequest.Adopt stream) {
+        long created = control.assignments().supports(ClusterFeature.CREATION_TIMES) ? stream.created() : 0;
+        byte[] config = JetStreamJson.write(stream.config());
+        return new MetaRecord.StreamSet(stream.account(), stream.config().name(), 0, config, group, null, created);
+    }
+
     private void take(String node, PeerRequest.Adopt offer, Runnable done) {
         if (overlap(offer) != null) {
             // The node learns of it at its next offer.
@@ -210,8 +218,7 @@ public final class Adoption {
                 config.name(),
                 offer.account(),
                 node);
-        MetaRecord record = new MetaRecord.StreamSet(
-                offer.account(), config.name(), 0, JetStreamJson.write(config), SoloNames.group(node), null);
+        MetaRecord record = record(hosts.control(), SoloNames.group(node), offer);
         machine.propose(List.of(record), MetaMachine.Outcome.always(done));
     }
 }

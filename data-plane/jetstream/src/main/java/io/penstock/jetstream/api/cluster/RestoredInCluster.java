@@ -12,6 +12,7 @@ import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -102,7 +103,7 @@ final class RestoredInCluster implements RestoreTarget {
         Runnable free = () -> queue.done(account);
         queue.add(
                 account,
-                () -> new RestoreEnd(this, outcome, free, () -> takeIn(restored.bytes(), outcome))
+                () -> new RestoreEnd(this, outcome, free, () -> takeIn(restored, outcome))
                         .take(host.context(), restored));
     }
 
@@ -110,15 +111,16 @@ final class RestoredInCluster implements RestoreTarget {
         return JsError.STREAM_RESTORE.raise("the cluster's metadata changed meanwhile");
     }
 
-    private void takeIn(long bytes, Outcome outcome) {
-        String solo = solo();
-        byte[] local = JetStreamJson.write(localConfig());
-        MetaRecord record = new MetaRecord.StreamSet(account.name(), config.name(), 0, local, solo, null);
+    private void takeIn(Restored restored, Outcome outcome) {
+        // The creation time is final, so any loop may read it.
+        var stream = new PeerRequest.Adopt(
+                account.name(), localConfig(), restored.stream().created());
+        MetaRecord record = Adoption.record(host, solo(), stream);
         machine.propose(List.of(record), new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {
                 if (accepted) {
-                    send(solo, bytes, outcome);
+                    send(solo(), restored.bytes(), outcome);
                 } else {
                     queue.done(account);
                     outcome.refused(notTaken().error());

@@ -179,7 +179,7 @@ final class MetaApplier {
                 r.account(),
                 JetStreamJson.readOwn(r.config(), StreamConfig.class),
                 r.group(),
-                before == null ? now : before.created(),
+                before != null ? before.created() : r.created() != 0 ? r.created() : now,
                 before == null ? state.origin() + index : before.generation(),
                 state.origin() + index,
                 null);

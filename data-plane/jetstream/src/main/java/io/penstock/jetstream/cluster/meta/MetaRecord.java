@@ -38,9 +38,15 @@ public sealed interface MetaRecord {
      * @param expected generation it must have, 0 when it must not exist
      * @param config JSON
      * @param request who asked, or null
+     * @param created when a new stream's data was created, or 0 for now. Needs cluster version 17 unless it is 0
      */
-    record StreamSet(String account, String stream, long expected, byte[] config, String group, Request request)
-            implements MetaRecord {}
+    record StreamSet(
+            String account, String stream, long expected, byte[] config, String group, Request request, long created)
+            implements MetaRecord {
+        public StreamSet(String account, String stream, long expected, byte[] config, String group, Request request) {
+            this(account, stream, expected, config, group, request, 0);
+        }
+    }
 
     /**
      * A stream gets a configuration, and goes on its way to another group or stays. Replicas and placement hold once it is
@@ -91,9 +97,15 @@ public sealed interface MetaRecord {
             case Cleared r -> out.u8(5).text(r.group()).text(r.node());
             case Forgot r -> out.u8(10).text(r.group()).text(r.node());
             case StreamSet r -> {
-                out.u8(6).text(r.account()).text(r.stream()).varint(r.expected());
+                out.u8(r.created() == 0 ? 6 : 14)
+                        .text(r.account())
+                        .text(r.stream())
+                        .varint(r.expected());
                 out.block(r.config()).text(r.group());
                 request(out, r.request());
+                if (r.created() != 0) {
+                    out.varint(r.created());
+                }
             }
             case StreamChanged r -> {
                 out.u8(11).text(r.account()).text(r.stream()).varint(r.generation());
@@ -127,6 +139,8 @@ public sealed interface MetaRecord {
                 new StreamChanged(in.text(), in.text(), in.varint(), in.text(), in.block(), in.varint(), request(in));
             case 12 -> new ClusterVersion((int) in.varint());
             case 13 -> new BalancerPaused(in.bool());
+            case 14 ->
+                new StreamSet(in.text(), in.text(), in.varint(), in.block(), in.text(), request(in), in.varint());
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");

@@ -107,7 +107,7 @@ public sealed interface PeerRequest<R> {
      *
      * @param replaces the generation that is deleted for it; 0 if the name must be free
      */
-    record Assign(String account, StreamConfig config, String group, long replaces)
+    record Assign(String account, StreamConfig config, String group, long replaces, long created)
             implements PeerRequest<AdoptReply> {}
 
     // --- groups ---------------------------------------------------------------------------------------------------
@@ -155,8 +155,8 @@ public sealed interface PeerRequest<R> {
     /** A stream has arrived in the group it moves to. */
     record Moved(String account, String stream, long generation, long version) implements Notice {}
 
-    /** Offers the metadata leader a stream that the sender had before it joined. */
-    record Adopt(String account, StreamConfig config) implements PeerRequest<AdoptReply> {}
+    /** Offers the metadata leader a stream that the sender had before it joined. Release 0.5 sends no {@code created}. */
+    record Adopt(String account, StreamConfig config, long created) implements PeerRequest<AdoptReply> {}
 
     /** Both fields are null when the receiver does not lead the metadata. */
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -88,8 +88,8 @@ class VerbTest {
                 new PeerRequest.Moved("A", "S", 1, 2),
                 "{'ask':'moved','account':'A','stream':'S','generation':1,'version':2}");
         request(
-                new PeerRequest.Adopt("A", config),
-                "{'ask':'adopt','account':'A','config':" + text(JetStreamJson.write(config)) + "}");
+                new PeerRequest.Adopt("A", config, 5),
+                "{'ask':'adopt','account':'A','config':" + text(JetStreamJson.write(config)) + ",'created':5}");
         request(new PeerRequest.StreamInfos("A", List.of("S")), "{'ask':'infos','account':'A','streams':['S']}");
         request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
         request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
@@ -144,9 +144,9 @@ class VerbTest {
                         + "'streams':[{'generation':5,'messages':6,'lastSequence':7}]}},'unopened':['H']}");
         request(new PeerRequest.ForceVoter("G", 1, 2), "{'ask':'force-voter','group':'G','lastIndex':1,'term':2}");
         request(
-                new PeerRequest.Assign("A", config, "G", 1),
+                new PeerRequest.Assign("A", config, "G", 1, 5),
                 "{'ask':'assign','account':'A','config':" + text(JetStreamJson.write(config))
-                        + ",'group':'G','replaces':1}");
+                        + ",'group':'G','replaces':1,'created':5}");
     }
 
     @Test
@@ -167,7 +167,7 @@ class VerbTest {
                 member,
                 new PeerRequest.MemberReply(true, true, 3L, true),
                 "{'open':true,'member':true,'term':3,'voter':true}");
-        PeerRequest.Adopt adopt = new PeerRequest.Adopt("A", null);
+        PeerRequest.Adopt adopt = new PeerRequest.Adopt("A", null, 0);
         reply(adopt, new PeerRequest.AdoptReply(null, null), "{}");
         reply(adopt, new PeerRequest.AdoptReply(true, null), "{'taken':true}");
         reply(adopt, new PeerRequest.AdoptReply(null, "why"), "{'refused':'why'}");
