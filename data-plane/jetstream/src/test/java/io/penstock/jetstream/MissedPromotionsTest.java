@@ -17,10 +17,7 @@ class MissedPromotionsTest extends TestingFailover {
 
     @BeforeEach
     void origin() {
-        mirrored("S", ",'retention':'workqueue'");
-        west.consumer("S", "c", "");
-        publish(west, 1, 1);
-        settle();
+        queueWithOneJob();
     }
 
     private void promoteTwice() {

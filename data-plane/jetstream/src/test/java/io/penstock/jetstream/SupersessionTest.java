@@ -115,10 +115,7 @@ class SupersessionTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSupersededStreamWhoseSuccessorIsGoneServesOnlyOnceItIsPromoted(boolean planned) {
-        mirrored("S", QUEUE);
-        west.consumer("S", "c", "");
-        publish(west, 1, 1);
-        settle();
+        queueWithOneJob();
         if (planned) {
             east.ok("STREAM.PROMOTE.M", PLANNED);
         } else {
@@ -148,10 +145,7 @@ class SupersessionTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSuccessorIsDeletedOnlyOnceItsOriginHasHeardOfIt(boolean silent) {
-        mirrored("S", QUEUE);
-        west.consumer("S", "c", "");
-        publish(west, 1, 1);
-        settle();
+        queueWithOneJob();
         westRegion.kill();
         failOver();
         assertThat(work(east, "S.c", 9)).containsExactly("1");
@@ -166,6 +160,75 @@ class SupersessionTest extends TestingFailover {
         westRegion.start();
         east.ok("STREAM.DELETE.M", "");
         assertOriginDoesNotServeFor(6_000);
+    }
+
+    /** The west reads the promotion, but its log takes nothing for 8 s. */
+    private void promoteWhileWestCannotRecord() {
+        queueWithOneJob();
+        failOver();
+        westRegion.loops.stall(1, 8 * SECOND);
+        regions.heal();
+    }
+
+    @Test
+    void aSuccessorIsNotDeletedWhileItsOriginsRegionIsSlowToRecordIt() {
+        promoteWhileWestCannotRecord();
+        assertThat(description(east.api("STREAM.DELETE.M", ""))).contains("has not recorded that yet");
+        regions.run(6 * SECOND);
+        east.ok("STREAM.DELETE.M", "");
+        assertOriginDoesNotServeFor(2_000);
+    }
+
+    @Test
+    void aSuccessorIsDeletedIfItsOriginsReleaseRecordsNothing() {
+        regions.gateways.withoutSupersession = true;
+        promoteWhileWestCannotRecord();
+        east.ok("STREAM.DELETE.M", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOriginWhoseRegionHadOnlyReadThePromotionOutlivesItsSuccessorsDisks(boolean eastReturnsFirst) {
+        queueWithOneJob();
+        failOver();
+        TestingRegions.Disks unrecorded = westRegion.copyDisks();
+        regions.heal();
+        westRegion.kill();
+        westRegion.replaceDisks(new TestingRegions.Disks(
+                unrecorded.log(), westRegion.copyDisks().files()));
+        eastRegion.kill();
+        eastRegion.replaceDisks(eastRegion.emptyDisks());
+        if (!eastReturnsFirst) {
+            westRegion.start();
+            settle();
+        }
+        eastRegion.start();
+        if (eastReturnsFirst) {
+            settle();
+            westRegion.start();
+            westRegion.loops.stall(1, 3 * SECOND);
+        }
+        assertOriginDoesNotServeFor(8_000);
+        assertThat(west.info("S").at("/superseded_by/missing").asBoolean()).isTrue();
+    }
+
+    @Test
+    void anOldPromotionInANodesFileDoesNotReplaceANewStreamOfThatName() {
+        mirrored("S", "");
+        east.ok("STREAM.PROMOTE.M", PLANNED);
+        settle();
+        TestingRegions.Disks old = westRegion.copyDisks();
+        west.ok("STREAM.DELETE.S", "");
+        east.ok("STREAM.DELETE.M", "");
+        settle();
+        west.stream("S", SUBJECTS);
+        westRegion.kill();
+        westRegion.replaceDisks(new TestingRegions.Disks(westRegion.copyDisks().log(), old.files()));
+        regions.cut(westRegion);
+        westRegion.start();
+        settle();
+        regions.heal();
+        publish(west, 1, 1);
     }
 
     @Test

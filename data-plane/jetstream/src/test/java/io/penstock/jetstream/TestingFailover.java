@@ -32,6 +32,14 @@ abstract class TestingFailover {
         settle();
     }
 
+    /** Makes the mirrored work queue S with the consumer c and the job 1. */
+    void queueWithOneJob() {
+        mirrored("S", ",'retention':'workqueue'");
+        west.consumer("S", "c", "");
+        publish(west, 1, 1);
+        settle();
+    }
+
     /** Makes the consumer through which {@link #sourceThroughConsumer} reads. */
     void sourceConsumer(String stream, String filter) {
         String consumer =

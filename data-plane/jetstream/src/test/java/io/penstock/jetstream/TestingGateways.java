@@ -1,5 +1,7 @@
 package io.penstock.jetstream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
@@ -41,6 +43,9 @@ final class TestingGateways {
 
     /** Whether origins do not know the question for cuts, as in release 0.4.0. */
     boolean olderOrigins;
+
+    /** Whether regions do not say that they record supersessions, as in release 0.5. */
+    boolean withoutSupersession;
 
     /** The streams that hear nothing from their standbys. */
     final Set<String> deaf = new HashSet<>();
@@ -150,6 +155,11 @@ final class TestingGateways {
                     return true;
                 }
                 payload[2] = olderOrigins && payload[2] == 'G' ? (byte) '?' : payload[2];
+            }
+            if (withoutSupersession && subject.equals("$JS.REGION.HEAD")) {
+                payload = new String(payload, UTF_8)
+                        .replace(",\"recordsSupersession\":true", "")
+                        .getBytes(UTF_8);
             }
             Set<String> queues = new HashSet<>();
             List<Sub> receivers = matching(route);

@@ -12,6 +12,7 @@ import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.LateReply;
 import io.penstock.jetstream.api.request.MqttGuard;
 import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.api.request.Views;
@@ -34,11 +35,14 @@ import io.penstock.jetstream.host.ApiHandler;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.Redirects;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -95,6 +99,9 @@ public final class JsApi implements ApiHandler {
                 return;
             }
             checkHandover(call, tokens);
+            if (awaitsPromotionCheck(call, type)) {
+                return;
+            }
             if (host.isControl()
                     && !isMessages(tokens)
                     && host.hosts().catalog().handle(call, tokens)) {
@@ -131,6 +138,46 @@ public final class JsApi implements ApiHandler {
         if (stream != null && stream.account().awaitsSuccessor(stream.machine().config())) {
             throw JsError.CLUSTER_NOT_AVAIL.raise();
         }
+    }
+
+    /** Holds a change back while the stream checks for a promotion, and refuses it if there was one. */
+    private static boolean awaitsPromotionCheck(ApiCall call, String type) throws InvalidJsonException {
+        if (!call.account().context().spansRegions()
+                || (call.trusted() && !call.management())
+                || !ApiSubjects.changesCopiedState(call.subject())) {
+            return false;
+        }
+        String name = ApiSubjects.leaderOf(call.subject());
+        StreamLeader stream = name == null ? null : call.account().stream(name);
+        // The request may have spent the check in the account's queue.
+        boolean outdated = Redirects.isOutdated(call);
+        if (stream == null || !(outdated || stream.promotionCheck().isPending()) || createsReader(call, stream)) {
+            return false;
+        }
+        if (outdated) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
+        }
+        Runnable resume = () -> {
+            if (stream.account().isReplaced(stream.machine().config())) {
+                Responder.error(call, type, JsError.CLUSTER_NOT_AVAIL.of());
+            } else {
+                call.account().requests().answer(call);
+            }
+        };
+        int bytes = call.subject().length() + call.headers().length + call.body().length;
+        if (!stream.promotionCheck().tryAwait(bytes, () -> call.account().host().execute(resume))) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
+        }
+        return true;
+    }
+
+    /** No standby copies a consumer such as a watcher. Its client creates it again after a promotion. */
+    private static boolean createsReader(ApiCall call, StreamLeader stream) throws InvalidJsonException {
+        ConsumerConfig config = call.subject().startsWith("$JS.API.CONSUMER.CREATE.")
+                ? Calls.optional(call, Requests.ConsumerCreate.class, false).config()
+                : null;
+        return config != null
+                && !ConsumerRules.failsOver(config, stream.machine().config());
     }
 
     /** There is no such request: nobody answers it. */

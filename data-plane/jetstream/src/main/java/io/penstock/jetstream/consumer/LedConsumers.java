@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer;
 import io.penstock.broker.internal.Resent;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.consumer.ack.AckCounts;
 import io.penstock.jetstream.consumer.ack.AckInterest;
 import io.penstock.jetstream.consumer.ack.AckSubject;
@@ -62,15 +63,20 @@ public final class LedConsumers implements StreamEvents {
     private int passes;
 
     /** @param moving whether the stream is on its way to another group, so that nothing is delivered or acknowledged */
-    public LedConsumers(ConsumerGroup group, AccountContext account, StreamMachine machine, BooleanSupplier moving) {
-        this.standby = new Standby(account, machine, this::afterPause);
+    public LedConsumers(
+            ConsumerGroup group,
+            AccountContext account,
+            StreamMachine machine,
+            BooleanSupplier moving,
+            PromotionCheck check) {
+        this.standby = new Standby(account, machine, check);
         this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
         this.losses = new UnreadLosses(machine, active);
-        this.acks = new AckInterest(context, new Acks());
+        this.acks = new AckInterest(context, check, new Acks());
     }
 
     // --- life -----------------------------------------------------------------------------------------------------
@@ -122,11 +128,6 @@ public final class LedConsumers implements StreamEvents {
             standby.coverPresentConsumers();
             followStandby();
         }
-    }
-
-    private void afterPause() {
-        regionsChanged();
-        resume();
     }
 
     private void followStandby() {

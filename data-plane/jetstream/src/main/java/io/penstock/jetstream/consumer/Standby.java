@@ -1,23 +1,17 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.source.StreamRole;
-import io.penstock.protocol.time.PauseClock;
 
 /** Decides which consumers of a stream do not work because of a regional failover. Owned by the loop. */
 final class Standby {
-    private static final long PAUSE_CHECK_NANOS = 100_000_000L;
-
     private final AccountContext account;
     private final StreamMachine machine;
-    private final PauseClock clock;
-    private final Runnable afterPause;
-    private long pausedNanosSeen;
-    private boolean pauseCheckDue;
+    private final PromotionCheck check;
 
     /** Consumers with a lower id were here when the stream was replaced. Later ones read what it still has. */
     private int replacedBelowId;
@@ -25,13 +19,10 @@ final class Standby {
     /** Null before the first update. */
     private StreamRole role;
 
-    /** @param afterPause must call {@link #update}, and wake the consumers that a pause of this node has held back */
-    Standby(AccountContext account, StreamMachine machine, Runnable afterPause) {
+    Standby(AccountContext account, StreamMachine machine, PromotionCheck check) {
         this.account = account;
         this.machine = machine;
-        this.afterPause = afterPause;
-        this.clock = account.node().regionClock();
-        this.pausedNanosSeen = clock.pausedNanos();
+        this.check = check;
     }
 
     /** Looks at the configuration and the other regions again; returns whether anything changed. */
@@ -60,25 +51,6 @@ final class Standby {
 
     /** While a promotion is under way, workers get no more messages. */
     boolean handingOver() {
-        return role == StreamRole.HANDING_OVER || awaitsPauseCheck();
-    }
-
-    /** After a pause of this node, queued pulls and due timers can run before the control loop puts the stream in doubt. */
-    private boolean awaitsPauseCheck() {
-        // Only a stream that has had a standby records its deletions.
-        if (!pauseCheckDue && machine.features().deletions().exists()) {
-            GroupLoop loop = account.loopContext().loop();
-            if (clock.isPaused(loop.steady()) || clock.pausedNanos() != pausedNanosSeen) {
-                pauseCheckDue = true;
-                var _ = loop.schedule(PAUSE_CHECK_NANOS, this::checkPause);
-            }
-        }
-        return pauseCheckDue;
-    }
-
-    private void checkPause() {
-        pausedNanosSeen = clock.pausedNanos();
-        pauseCheckDue = false;
-        afterPause.run();
+        return role == StreamRole.HANDING_OVER || check.isPending();
     }
 }

@@ -50,7 +50,24 @@ public final class ApiSubjects {
             "CONSUMER.LIST.",
             "CONSUMER.NAMES.");
 
+    /** Requests to a stream's leader that change what a standby copies. */
+    private static final List<String> COPIED_CHANGES = List.of(
+            "STREAM.PURGE.",
+            "STREAM.MSG.DELETE.",
+            "STREAM.SCHEMAS.SET.",
+            "CONSUMER.CREATE.",
+            "CONSUMER.DURABLE.",
+            "CONSUMER.SHARED.",
+            "CONSUMER.DELETE.",
+            "CONSUMER.PAUSE.",
+            "CONSUMER.RESET.",
+            "CONSUMER.REDRIVE.");
+
     private ApiSubjects() {}
+
+    public static boolean changesCopiedState(String subject) {
+        return startsWithAny(subject, API.length(), COPIED_CHANGES);
+    }
 
     /** Whether the request is known to change nothing. */
     public static boolean onlyReads(String subject) {

@@ -47,8 +47,12 @@ final class Announcer implements OwnStreams.Watcher {
 
     private static final int ACCOUNTS_PER_TURN = 100;
 
-    /** Sent once a second and after each change. */
-    record Head(String region, ChangeLog.Position end) {}
+    /**
+     * Sent once a second and after each change.
+     *
+     * @param recordsSupersession false while the region has a node of release 0.5
+     */
+    record Head(String region, ChangeLog.Position end, boolean recordsSupersession) {}
 
     /** Tells other regions of a change that is under way, so that they do not make one that conflicts with it. */
     final class Claim {
@@ -201,7 +205,8 @@ final class Announcer implements OwnStreams.Watcher {
         assert OnLoop.check(control.loop());
         headDue = false;
         if (serves()) {
-            rpc.broadcast(HEAD, new Head(control.options().region(), log.end()));
+            rpc.broadcast(
+                    HEAD, new Head(control.options().region(), log.end(), Decisions.recordsSupersession(control)));
         }
     }
 

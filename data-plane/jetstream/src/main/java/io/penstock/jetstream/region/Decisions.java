@@ -119,11 +119,13 @@ final class Decisions {
         recordPromotions();
     }
 
+    static boolean recordsSupersession(GroupHost control) {
+        return control.assignments() == null || control.assignments().supports(ClusterFeature.SUPERSESSION);
+    }
+
     /** Gives a {@link Supersession} to the streams that other regions' promotions have replaced. */
     private void recordPromotions() {
-        boolean supported =
-                control.assignments() == null || control.assignments().supports(ClusterFeature.SUPERSESSION);
-        if (own.sure() && supported && !recording) {
+        if (own.sure() && recordsSupersession(control) && !recording) {
             recording = true;
             // A promoted stream goes first, because it tells exactly who the successor is.
             Runnable missed = () -> Slices.forEach(

@@ -65,6 +65,7 @@ final class Follower {
     private int silentTicks;
     private boolean inSync;
     private boolean readSinceStart;
+    private boolean recordsSupersession = true;
     private volatile boolean reachable;
 
     Follower(String region, RegionCopy copy, RegionRpc rpc, GroupLoop loop, Listener listener) {
@@ -161,8 +162,14 @@ final class Follower {
         review();
     }
 
-    void heard(ChangeLog.Position end) {
-        head = end;
+    /** True until the region has said otherwise. */
+    boolean recordsSupersession() {
+        return recordsSupersession;
+    }
+
+    void heard(Announcer.Head news) {
+        head = news.end();
+        recordsSupersession = news.recordsSupersession();
         silentTicks = 0;
         review();
     }
@@ -273,7 +280,7 @@ final class Follower {
     /** Drops all that is known of the region. If it returns, it is read again. */
     void forget() {
         read = ChangeLog.Position.NONE;
-        copy.keys().forEach(key -> copy.apply(key.removed()));
+        copy.clear();
         stopAwaiting();
     }
 }

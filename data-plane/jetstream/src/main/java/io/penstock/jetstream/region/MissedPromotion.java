@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A promotion that a superseded stream or a standby of another region knows of. The promoted stream itself may be deleted or
+ * A promotion that a promoted stream, a superseded one or a standby of another region shows. The promoted stream may be deleted or
  * unreachable. A name does not tell which streams it has replaced, because a deleted stream can be declared again.
  *
  * @param witness the entry of the stream that knows of it
@@ -25,7 +25,11 @@ record MissedPromotion(Change witness, Supersession record) {
         if (config == null || PromotionNote.LINE.of(config).isEmpty()) {
             return null;
         }
-        Promotion noted = StreamRole.of(config).isStandby() ? Promotion.ofOrigin(config) : null;
+        Promotion noted = switch (StreamRole.of(config)) {
+            case STANDBY -> Promotion.ofOrigin(config);
+            case PROMOTED -> Supersession.of(config) == null ? Promotion.of(config) : null;
+            default -> null;
+        };
         Supersession record = noted == null
                 ? Supersession.of(config)
                 : new Supersession(noted.count(), new Successor(region, config.name()));

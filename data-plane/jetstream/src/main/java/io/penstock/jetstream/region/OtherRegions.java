@@ -3,6 +3,7 @@ package io.penstock.jetstream.region;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.region.RegionView;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.host.GroupHost;
@@ -76,7 +77,7 @@ final class OtherRegions implements Follower.Listener {
                 look();
                 Follower follower = followers.get(head.region());
                 if (follower != null) {
-                    follower.heard(head.end());
+                    follower.heard(head);
                 }
             }
         });
@@ -158,6 +159,12 @@ final class OtherRegions implements Follower.Listener {
         hosts.accounts().regionsInSync(followers.values().stream().allMatch(Follower::inSync));
     }
 
+    /** Whether a stream of this region has yet to hear if its standby was promoted. */
+    boolean isInDoubt(AccountContext account, StreamConfig stream) {
+        checkPause(control.loop().steady());
+        return account.remote().standing(stream).inDoubt();
+    }
+
     private void checkPause(long now) {
         if (hosts.accounts().regionClock().isPaused(now)) {
             followers.values().forEach(Follower::paused);
@@ -173,6 +180,7 @@ final class OtherRegions implements Follower.Listener {
             return;
         }
         discoveryTicks = Math.min(MAX_DISCOVERY_TICKS, discoveryTicks + 1);
+        followers.values().forEach(follower -> follower.copy().retryRemovals());
         followers.forEach((region, follower) -> follower.tick(follower.isAwaited() && view.hasConnection(region)));
         if (!waiting.isEmpty() && followers.values().stream().noneMatch(Follower::isAwaited)) {
             noLongerAwaited();
@@ -278,6 +286,11 @@ final class OtherRegions implements Follower.Listener {
     boolean reachable(String region) {
         Follower follower = followers.get(region);
         return follower != null && follower.reachable();
+    }
+
+    boolean recordsSupersession(String region) {
+        Follower follower = followers.get(region);
+        return follower != null && follower.recordsSupersession();
     }
 
     boolean inSync(String region) {

@@ -2,6 +2,7 @@ package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.broker.internal.OpenRegions;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.SubjectTree;
 import io.penstock.jetstream.api.catalog.RegionChecks;
@@ -15,6 +16,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.host.Redirects;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -228,8 +230,22 @@ final class RegionChanges {
 
     // --- update and promote ---------------------------------------------------------------------------------------
 
+    /** Waits while the stream checks for a promotion, and refuses the update if there was one. */
     void update(PendingCall pending, ApiCall update, String name) {
-        update(pending, update, name, Handover.Mode.ANYWAY, _ -> update);
+        AccountContext account = pending.account().context();
+        if (Redirects.isOutdated(update)) {
+            throw JsError.CLUSTER_NOT_AVAIL.raise();
+        }
+        if (!others.isInDoubt(account, existing(pending, name))) {
+            update(pending, update, name, Handover.Mode.ANYWAY, _ -> update);
+            return;
+        }
+        pending.later(RETRY_NANOS, () -> {
+            if (account.isReplaced(existing(pending, name))) {
+                throw JsError.CLUSTER_NOT_AVAIL.raise();
+            }
+            update(pending, update, name);
+        });
     }
 
     /**

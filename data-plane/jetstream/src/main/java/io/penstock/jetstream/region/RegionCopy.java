@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,8 +41,10 @@ final class RegionCopy {
     /** The promoted streams whose predecessors in this node's region may not have recorded them yet. */
     private final Map<Change.Key, Change> newPromotions = new LinkedHashMap<>();
 
-    /** The same for promotions that other streams know of. */
+    /** The same by their line, which also works for a stream that is unreachable or only knows of a promotion. */
     private final Map<Change.Key, MissedPromotion> missedPromotions = new LinkedHashMap<>();
+
+    private final Set<Change.Key> postponedRemovals = new LinkedHashSet<>();
 
     private final Runnable failoverChanged;
     private boolean unsaved;
@@ -54,7 +57,38 @@ final class RegionCopy {
         this.own = own;
     }
 
+    /** An entry that proves a promotion is removed only when this region's streams have recorded that promotion. */
     void apply(Change change) {
+        if (change.removes() && isNeededAsProof(change.key())) {
+            postponedRemovals.add(change.key());
+        } else {
+            applyNow(change);
+        }
+    }
+
+    private boolean isNeededAsProof(Change.Key key) {
+        MissedPromotion missed = missedPromotions.get(key);
+        return missed != null
+                && Decisions.recordsSupersession(hosts.control())
+                && !missed.unrecorded(
+                                own,
+                                hosts.accounts().get(key.account()).remote().formerNames())
+                        .isEmpty();
+    }
+
+    void retryRemovals() {
+        if (!postponedRemovals.isEmpty()) {
+            List.copyOf(postponedRemovals).forEach(key -> apply(key.removed()));
+            flush();
+        }
+    }
+
+    void clear() {
+        keys().forEach(key -> applyNow(key.removed()));
+    }
+
+    private void applyNow(Change change) {
+        postponedRemovals.remove(change.key());
         Change before = change.removes() ? entries.remove(change.key()) : entries.put(change.key(), change);
         if (before == null ? change.removes() : before.equals(change)) {
             return;
@@ -88,7 +122,7 @@ final class RegionCopy {
         standbys.compute(change.key(), (_, _) -> standby);
         boolean promoted =
                 role.isPromoted() && (old == null || !Promotion.of(old).equals(Promotion.of(change.config())));
-        if (promoted || newStandby || missed) {
+        if (promoted || newStandby || (missed && !role.isPromoted())) {
             failoverChanged.run();
         }
     }

@@ -28,7 +28,7 @@ final class SupersededStreams {
     /** The stream's leader waits 2 s for its successor. */
     private static final long PROOF_NANOS = 3_000_000_000L;
 
-    /** A region that answers records a supersession within this time, unless it runs a release without that record. */
+    /** How long a deletion waits for a region that answers to record a supersession. */
     private static final long RECORD_NANOS = 2_000_000_000L;
 
     private static final long POLL_NANOS = 20_000_000L;
@@ -99,12 +99,17 @@ final class SupersededStreams {
                             + ", whose region \"" + unaware.region()
                             + "\" has not heard of that: delete it when that region is back");
                 }
+                RemoteStream slow = unawareOf(pending.account(), name);
+                if (slow != null && others.recordsSupersession(slow.region())) {
+                    throw OwnError.PROMOTION_ABORTED.raise("the stream has replaced " + slow.name()
+                            + ", whose region \"" + slow.region() + "\" has not recorded that yet: try again");
+                }
                 pending.answerHere();
             }));
         }
     }
 
-    /** A stream that the live stream of this name has replaced and that has not recorded it, or null. A silent region comes first. */
+    /** A stream that the live stream of this name has replaced and that has not recorded it, or null. One that forbids the deletion comes first. */
     private RemoteStream unawareOf(HostedAccount account, String name) {
         StreamConfig successor = own.get(account.name(), name);
         RemoteStreams remote = account.context().remote();
@@ -114,7 +119,8 @@ final class SupersededStreams {
         return Failover.formerNames(successor).stream()
                 .flatMap(former -> remote.named(former).stream())
                 .filter(stream -> serves(stream.config()) && Promotion.outranks(successor, stream.config()))
-                .min(Comparator.comparing(stream -> others.inSync(stream.region())))
+                .min(Comparator.comparing(
+                        stream -> others.inSync(stream.region()) && !others.recordsSupersession(stream.region())))
                 .orElse(null);
     }
 

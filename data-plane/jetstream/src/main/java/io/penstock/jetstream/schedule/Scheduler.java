@@ -113,7 +113,8 @@ public final class Scheduler implements StreamFeature {
 
     /** @param readAhead whether a message that is not in memory is first read off the loop */
     private void fire(boolean readAhead, int most) {
-        if (stream.group().loopContext().clock().expiryPaused()) {
+        if (stream.group().loopContext().clock().expiryPaused()
+                || stream.promotionCheck().isPending()) {
             busy = true;
             goOn(RETRY_NANOS);
             return;

@@ -209,7 +209,8 @@ final class ExpiryTimer {
         return config.subjectDeleteMarkerTtl() > 0
                 && Supersession.of(config) == null
                 && leader != null
-                && leader.account().role(config).yields();
+                && (leader.promotionCheck().isPending()
+                        || leader.account().role(config).yields());
     }
 
     private void expire(long now) {

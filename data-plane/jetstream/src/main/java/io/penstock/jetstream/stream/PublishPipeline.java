@@ -6,6 +6,7 @@ import io.penstock.broker.internal.MoveMark;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.config.Successor;
@@ -31,8 +32,6 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.schedule.TimeZones;
-import io.penstock.protocol.time.PauseClock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -47,10 +46,9 @@ final class PublishPipeline {
     /** How long a group that hands over its leadership waits for one stream's schema checks. */
     private static final long MAX_SETTLE_NANOS = 20_000_000L;
 
-    private static final long PAUSE_CHECK_NANOS = 100_000_000L;
-
     private final StreamWriter writer;
     private final Ownership ownership;
+    private final PromotionCheck check;
     private final GroupLoop loop;
     private final StreamQuota quota;
     private final OpenBatches batches;
@@ -71,13 +69,13 @@ final class PublishPipeline {
     /** The subjects that a promoted mirror has left to the stream; null while all that arrives may be stored. */
     private List<String> remainingSubjects;
 
-    /** What waits for news of a standby's region, within the ingest bound; null unless the stream is in doubt. */
-    private List<Runnable> awaitingRegion;
+    /** How many publishes wait for the {@link #check}, within the ingest bound. */
+    private int awaitingRegion;
 
-    private long pausedNanosSeen;
     private boolean closed;
 
-    PublishPipeline(StreamWriter writer, Ownership ownership) {
+    PublishPipeline(StreamWriter writer, Ownership ownership, PromotionCheck check) {
+        this.check = check;
         this.writer = writer;
         this.ownership = ownership;
         this.loop = writer.group().loop();
@@ -143,7 +141,7 @@ final class PublishPipeline {
             command.resumeAt(stage.next());
             progress = switch (stage) {
                 case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
-                case SCHEMA -> isInDoubt() ? awaitRegion(command) : checkSchema(command);
+                case SCHEMA -> check.isPending() ? awaitRegion(command) : checkSchema(command);
                 case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
                 case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
                 case STORE -> isSuperseded(command) ? miss(command) : store(command);
@@ -180,36 +178,14 @@ final class PublishPipeline {
         return gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
     }
 
-    /** After a pause of this node, queued publishes can run before the control loop puts the stream in doubt. */
-    private boolean isInDoubt() {
-        // Only a stream that has had a standby records its deletions.
-        if (awaitingRegion == null
-                && !closed
-                && writer.machine().features().deletions().exists()) {
-            PauseClock clock = writer.account().node().regionClock();
-            if (clock.isPaused(loop.steady())) {
-                awaitingRegion = new ArrayList<>();
-                loop.schedule(PAUSE_CHECK_NANOS, this::regionsChanged);
-            } else if (clock.pausedNanos() != pausedNanosSeen) {
-                pausedNanosSeen = clock.pausedNanos();
-                regionsChanged();
-            }
-        }
-        return awaitingRegion != null;
-    }
-
     private Progress awaitRegion(PublishCommand command) {
         command.resumeAt(Stage.SCHEMA);
-        awaitingRegion.add(command);
+        awaitingRegion++;
+        check.await(() -> {
+            awaitingRegion--;
+            command.run();
+        });
         return Progress.WAIT;
-    }
-
-    private void releaseAwaitingRegion() {
-        List<Runnable> released = awaitingRegion;
-        awaitingRegion = null;
-        if (released != null) {
-            released.forEach(Runnable::run);
-        }
     }
 
     private Progress preview(PublishCommand command) {
@@ -287,7 +263,7 @@ final class PublishPipeline {
     /** Call once the stream has left this leader. Publishes that wait for a region or a check are forwarded or given up. */
     void close() {
         closed = true;
-        releaseAwaitingRegion();
+        check.close();
         if (gate != null) {
             gate.close();
         }
@@ -434,25 +410,18 @@ final class PublishPipeline {
         }
     }
 
-    void regionsChanged() {
+    void regionsChanged(Standing standing) {
         StreamConfig config = writer.machine().config();
         RemoteStreams remote = writer.account().remote();
-        Standing standing = remote.standing(config);
         // A promotion may have given up on this stream while publishes waited for a schema check or a region.
         boolean tooLate = gate != null
-                || awaitingRegion != null
+                || check.isPending()
                 || Successor.of(config) != null
                 || remote.formerNames().isTaken(config);
         remainingSubjects = tooLate && standing.successor() != null ? standing.subjects() : null;
-        if (closed || !standing.inDoubt()) {
-            releaseAwaitingRegion();
-        } else if (awaitingRegion == null) {
-            awaitingRegion = new ArrayList<>();
-        }
     }
 
     void reconfigured() {
-        regionsChanged();
         if (arrival != null) {
             writer.group().loopContext().defer(this::joinMoveQueue);
         }
@@ -514,8 +483,8 @@ final class PublishPipeline {
     }
 
     private void afterArrived(Runnable action) {
-        if (awaitingRegion != null && !awaitingRegion.isEmpty()) {
-            awaitingRegion.add(() -> afterArrived(action));
+        if (awaitingRegion > 0 && check.isPending()) {
+            check.await(() -> afterArrived(action));
         } else if (gate == null) {
             afterChecked(action);
         } else {

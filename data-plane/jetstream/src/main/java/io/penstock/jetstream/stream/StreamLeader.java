@@ -3,6 +3,8 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.PromotionCheck;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.LedConsumers;
@@ -47,6 +49,7 @@ public final class StreamLeader implements StreamEvents {
     private final StreamMachine machine;
     private final StreamUsage usage;
     private final Ownership ownership;
+    private final PromotionCheck check;
     private final PublishPipeline publishes;
     private final StreamSubscriptions subscriptions;
     private final LedConsumers consumers;
@@ -90,15 +93,16 @@ public final class StreamLeader implements StreamEvents {
         this.features = new LedFeatures(kinds, kind -> kind.create().apply(this));
         this.usage = new StreamUsage(account, machine);
         this.ownership = new Ownership(machine.phase());
+        this.check = new PromotionCheck(account, machine, this::regionsChanged);
         this.publishes =
-                new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
+                new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership, check);
         var numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
         this.subscriptions =
                 new StreamSubscriptions(account, group, numbered, requests, (StreamHandler) publishes::receive);
         this.expiry = new ExpiryTimer(group, machine);
         this.cleanup = new DeferredCleanup(group, machine);
-        this.consumers =
-                new LedConsumers(consumerGroup, account, machine, () -> ownership.state() != Ownership.State.OWNED);
+        this.consumers = new LedConsumers(
+                consumerGroup, account, machine, () -> ownership.state() != Ownership.State.OWNED, check);
         machine.listen(this);
         changed();
     }
@@ -209,7 +213,9 @@ public final class StreamLeader implements StreamEvents {
             return;
         }
         serving = true;
-        publishes.regionsChanged();
+        Standing standing = account.remote().standing(machine.config());
+        publishes.regionsChanged(standing);
+        check.update(standing);
         subscriptions.all(machine.config());
         consumers.start();
         cleanup.start();
@@ -317,12 +323,24 @@ public final class StreamLeader implements StreamEvents {
 
     /** The account's streams in other regions have changed. */
     void regionsChanged() {
-        publishes.regionsChanged();
+        Standing standing = account.remote().standing(machine.config());
+        publishes.regionsChanged(standing);
         if (serving) {
             consumers.regionsChanged();
             features.regionsChanged();
             subscriptions.all(machine.config());
         }
+        updateCheck(standing);
+    }
+
+    private void updateCheck(Standing standing) {
+        if (check.update(standing)) {
+            consumers.resume();
+        }
+    }
+
+    public PromotionCheck promotionCheck() {
+        return check;
     }
 
     // --- moving ---------------------------------------------------------------------------------------------------
@@ -505,6 +523,8 @@ public final class StreamLeader implements StreamEvents {
     @Override
     public void reconfigured() {
         changed();
+        Standing standing = account.remote().standing(machine.config());
+        publishes.regionsChanged(standing);
         publishes.reconfigured();
         consumers.reconfigured();
         listener.reconfigured(this);
@@ -515,6 +535,7 @@ public final class StreamLeader implements StreamEvents {
             cleanup.reschedule();
             features.reconfigured(machine.config());
         }
+        updateCheck(standing);
     }
 
     // --- consumers ------------------------------------------------------------------------------------------------

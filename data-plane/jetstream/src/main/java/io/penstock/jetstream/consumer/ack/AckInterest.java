@@ -7,6 +7,7 @@ import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
@@ -37,11 +38,13 @@ public final class AckInterest {
     }
 
     private final ConsumerContext context;
+    private final PromotionCheck check;
     private final Receiver receiver;
     private final Interest interest;
     private List<String> subscribed = List.of();
 
-    public AckInterest(ConsumerContext context, Receiver receiver) {
+    public AckInterest(ConsumerContext context, PromotionCheck check, Receiver receiver) {
+        this.check = check;
         this.context = context;
         this.receiver = receiver;
         this.interest = new Interest(context.account(), context.group());
@@ -82,7 +85,7 @@ public final class AckInterest {
                 ? Recipient.ANY
                 : Recipient.parse(Headers.value(Messages.headers(message), Recipient.HEADER));
         byte[] body = Messages.payload(message);
-        context.loop().execute(() -> {
+        Runnable take = () -> {
             String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
             boolean shared = context.account().remote().hasSharedName(context.streamName());
             // After a failover, one name and sequence can mean different messages in two streams.
@@ -97,7 +100,18 @@ public final class AckInterest {
             } else if (!shared && !mayBeForeign) {
                 noResponders(subject, reply);
             }
-        });
+        };
+        int bytes = subject.length() + body.length;
+        context.loop().execute(reply == null ? take : () -> afterCheck(bytes + reply.length(), take));
+    }
+
+    /** A confirmation promises that the job does not run again. An ack that finds no room is dropped, and its sender times out. */
+    private void afterCheck(int bytes, Runnable take) {
+        if (check.isPending()) {
+            var _ = check.tryAwait(bytes, () -> afterCheck(bytes, take));
+        } else {
+            take.run();
+        }
     }
 
     /**
