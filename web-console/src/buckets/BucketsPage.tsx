@@ -13,6 +13,7 @@ import { leaderless } from '../lib/quorum';
 import { Button, ButtonLink } from '../ui/Button';
 import { Command } from '../ui/Copy';
 import { type Column, DataTable } from '../ui/DataTable';
+import { DownloadList } from '../ui/DownloadList';
 import { Held } from '../ui/Held';
 import { KeysHint } from '../ui/KeysHint';
 import { Listing } from '../ui/Listing';
@@ -23,6 +24,7 @@ import { Exact } from '../ui/Tip';
 import { Empty, NoMatch } from '../ui/states';
 import { useTableKeys } from '../ui/use-table-keys';
 import { KINDS } from './kinds';
+import { bucketsCsv } from './list-csv';
 import { SelectionBar } from '../ui/selection/SelectionBar';
 import { useSelection } from '../ui/use-selection';
 import { DeletedCount } from '../streams/DeletedCount';
@@ -135,7 +137,8 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   const all = query.data ?? [];
   const unled = all.filter((bucket) => leaderless(bucket.cluster)).length;
   const held = unled ? `${count(unled)} without a leader` : `${bytes(all.reduce((sum, bucket) => sum + bucket.bytes, 0))} stored`;
-  const rows = all.filter((bucket) => bucket.name.toLowerCase().includes(wanted.trim().toLowerCase()));
+  const matches = (bucket: Bucket) => bucket.name.toLowerCase().includes(wanted.trim().toLowerCase());
+  const rows = all.filter(matches);
   const open = useCallback((bucket: Bucket) => void navigate({ to: spec.detail, params: { account, bucket: bucket.name } }), [navigate, spec.detail, account]);
   const selection = useSelection({ scope: `${account}/${kind}`, rows, id: nameOf });
   const columns = useMemo(() => bucketColumns(account, kind), [account, kind]);
@@ -185,6 +188,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
               <span>
                 {rows.length} of {all.length}
               </span>
+              <DownloadList name={`${kind}-buckets`} read={() => bucketsCsv(account, kind, matches)} />
               <KeysHint copies="name" selects />
             </div>
           </>
