@@ -1,2 +1,2 @@
-/** Receives the archive of a stream from a node. It needs only the NATS client, so {@code penstock-admin} uses it too. */
+/** Orders streams for a backup and receives their archives. It needs no Quarkus, so {@code penstock-admin} uses it too. */
 package io.penstock.support.snapshot;

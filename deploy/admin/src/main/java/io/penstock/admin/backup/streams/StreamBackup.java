@@ -12,6 +12,7 @@ import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
 import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.support.snapshot.CopyOrder;
 import io.penstock.support.snapshot.SnapshotReceiver;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
-package io.penstock.admin.backup.streams;
+package io.penstock.support.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.admin.support.Json;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ class CopyOrderTest {
     private static List<String> order(String... configs) throws IOException {
         List<JsonNode> infos = new ArrayList<>();
         for (String config : configs) {
-            infos.add(Json.MAPPER.readTree(("{'config': {" + config + "}}").replace('\'', '"')));
+            infos.add(new ObjectMapper().readTree(("{'config': {" + config + "}}").replace('\'', '"')));
         }
         return CopyOrder.of(infos).stream()
                 .map(info -> info.at("/config/name").asText())

@@ -1,4 +1,4 @@
-package io.penstock.admin.backup.streams;
+package io.penstock.support.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
@@ -15,14 +15,14 @@ import java.util.Map;
  *   <li>Streams for dead letters come last, for the same reason.
  * </ul>
  */
-final class CopyOrder {
+public final class CopyOrder {
     private CopyOrder() {}
 
-    static boolean isMirror(JsonNode info) {
+    public static boolean isMirror(JsonNode info) {
         return info.path("config").hasNonNull("mirror");
     }
 
-    static List<JsonNode> of(List<JsonNode> infos) {
+    public static List<JsonNode> of(List<JsonNode> infos) {
         Map<String, JsonNode> configs = new HashMap<>();
         infos.forEach(info -> configs.put(info.at("/config/name").asText(), info.path("config")));
         Map<String, Integer> depths = new HashMap<>();
