@@ -55,6 +55,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 TestingBroker.class,
                 TestingNodeQuestions.class,
                 TestingSnapshotStorage.class,
+                TestingStreamBackups.class,
                 TestingBilling.class);
     }
 

@@ -2,6 +2,7 @@ package io.penstock.controlplane.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamBackups.Readers;
 import io.penstock.controlplane.recovery.snapshot.SnapshotStorage;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;

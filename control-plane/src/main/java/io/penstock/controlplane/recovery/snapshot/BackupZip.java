@@ -1,8 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.broker.MetadataFlag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,9 +20,9 @@ final class BackupZip {
         try (ZipOutputStream zip = new ZipOutputStream(piece)) {
             // The archive is compressed already.
             zip.setLevel(Deflater.NO_COMPRESSION);
-            zip.putNextEntry(entry("backup.json", snapshot));
+            zip.putNextEntry(entry(BackupDescription.FILE, snapshot));
             zip.write(description(snapshot).toPrettyString().getBytes(StandardCharsets.UTF_8));
-            zip.putNextEntry(entry("stream.arc.s2", snapshot));
+            zip.putNextEntry(entry(BackupDescription.ARCHIVE_FILE, snapshot));
             archive.transferTo(chunk -> {
                 try {
                     zip.write(chunk);
@@ -47,18 +45,7 @@ final class BackupZip {
     }
 
     private static ObjectNode description(SnapshotEntity snapshot) {
-        ObjectNode config = SnapshotEntity.parse(snapshot.config);
-        if ("memory".equals(config.path("storage").asText())) {
-            // The CLI refuses to restore memory storage. On disk a small message takes up to twice the bytes.
-            long limit = config.path("max_bytes").asLong();
-            config.put("storage", "file").put("max_bytes", limit > 0 ? 2 * Math.min(limit, Long.MAX_VALUE / 2) : -1);
-        }
-        config.withObjectProperty("metadata").remove(MetadataFlag.PROMOTION_KEY);
-        ObjectNode backup = JsonNodeFactory.instance.objectNode().set("config", config);
-        backup.putObject("state")
-                .put("messages", snapshot.messages)
-                .put("bytes", snapshot.streamBytes)
-                .put("consumer_count", snapshot.consumers);
-        return backup;
+        return BackupDescription.of(
+                SnapshotEntity.parse(snapshot.config), snapshot.messages, snapshot.streamBytes, snapshot.consumers);
     }
 }

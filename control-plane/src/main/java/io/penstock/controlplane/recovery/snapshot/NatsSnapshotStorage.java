@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
-import io.nats.client.Message;
 import io.nats.client.NUID;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.NatsBroker;
+import io.penstock.controlplane.clients.broker.StreamBackups;
+import io.penstock.controlplane.clients.broker.StreamBackups.Readers;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.support.problem.ErrorCode;
@@ -24,7 +25,6 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -46,9 +46,6 @@ class NatsSnapshotStorage implements SnapshotStorage {
     private static final int CHUNK_BYTES = 512 << 10;
     static final int MAX_BYTES_REQUIRED = 10113;
 
-    /** The connection's credential ends after ten minutes. */
-    private static final Duration LONGEST_LOAD = Duration.ofMinutes(9);
-
     /** Clients may subscribe here without the right to read the stream, so the chunks are encrypted. */
     private static final String CHUNK_SUBJECTS = "$PENSTOCK.snapshot.";
 
@@ -56,12 +53,14 @@ class NatsSnapshotStorage implements SnapshotStorage {
 
     private final NatsBroker broker;
     private final JetStream jetStream;
+    private final StreamBackups backups;
     private final ObjectMapper json;
     private final SecureRandom random = new SecureRandom();
 
-    NatsSnapshotStorage(NatsBroker broker, JetStream jetStream, ObjectMapper json) {
+    NatsSnapshotStorage(NatsBroker broker, JetStream jetStream, StreamBackups backups, ObjectMapper json) {
         this.broker = broker;
         this.jetStream = jetStream;
+        this.backups = backups;
         this.json = json;
     }
 
@@ -219,34 +218,15 @@ class NatsSnapshotStorage implements SnapshotStorage {
             return;
         }
         Archive archive = open(place, secrets);
-        ObjectNode request = json.createObjectNode().set("config", config);
-        request.putObject("state");
-        Map<String, String> headers =
-                Map.of("Penstock-Readers", json.valueToTree(readers).toString());
-        broker.release(place.account());
-        broker.withConnection(place.account(), connection -> {
-            String subject = api(place)
-                    .call(place.account(), "STREAM.RESTORE." + name, request, headers)
-                    .path("deliver_subject")
-                    .asText();
-            // A damaged archive fails here. Without the last, empty chunk the node drops what it got.
-            send(connection, subject, archive, progress);
-            ask(connection, subject, new byte[0], LONGEST_LOAD);
-            return null;
-        });
-    }
-
-    private void send(Connection connection, String subject, Archive archive, LongConsumer progress) {
-        int most = chunkBytes(connection);
         AtomicLong sent = new AtomicLong();
-        archive.transferTo(chunk -> {
-            // The account's payload limit may be lower than when the snapshot was taken.
-            for (int from = 0; from < chunk.length; from += most) {
-                byte[] piece = Arrays.copyOfRange(chunk, from, Math.min(chunk.length, from + most));
-                ask(connection, subject, piece, Duration.ofSeconds(15));
-            }
-            progress.accept(sent.addAndGet(chunk.length));
-        });
+        try (StreamBackups.Restore restore = backups.restore(place.account(), place.region(), config, readers)) {
+            // A damaged archive fails here.
+            archive.transferTo(chunk -> {
+                restore.write(chunk);
+                progress.accept(sent.addAndGet(chunk.length));
+            });
+            restore.finish();
+        }
     }
 
     @Override
@@ -275,26 +255,6 @@ class NatsSnapshotStorage implements SnapshotStorage {
                         () -> api(place).ensure(place.account(), "STREAM.MSG.GET." + storeName(place), query))
                 .orElseThrow(NatsSnapshotStorage::damaged);
         return Base64.getDecoder().decode(answer.at("/message/data").asText());
-    }
-
-    private void ask(Connection connection, String subject, byte[] chunk, Duration patience) {
-        try {
-            Message answer = connection.request(subject, chunk, patience);
-            if (answer == null) {
-                throw new IOException("the broker stopped answering");
-            }
-            JsonNode error = json.readTree(answer.getData()).path("error");
-            if (error.isObject()) {
-                throw ProblemException.of(
-                        ErrorCode.BROKER_REJECTED,
-                        "The broker refused: " + error.path("description").asText() + ".");
-            }
-        } catch (IOException | IllegalStateException e) {
-            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The restore broke off: " + e.getMessage() + ".");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The restore was interrupted.");
-        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
+import io.penstock.controlplane.clients.broker.StreamBackups;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -76,12 +77,12 @@ class SnapshotEntity {
     }
 
     /** Who reads a stream that is restored under this name, given its connectors. */
-    SnapshotStorage.Readers readers(String name, List<String> connectors) {
-        return new SnapshotStorage.Readers(
+    StreamBackups.Readers readers(String name, List<String> connectors) {
+        return new StreamBackups.Readers(
                 connectors, name.equals(stream) || name.equals(FailoverMetadata.firstName(parse(config))));
     }
 
-    long consumersKeptFor(SnapshotStorage.Readers readers) {
+    long consumersKeptFor(StreamBackups.Readers readers) {
         long ofOtherConnectors = Stream.of(Objects.toString(connectorIds, "").split(" ", -1))
                 .filter(connector ->
                         !connector.isEmpty() && !readers.connectors().contains(connector))

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamBackups;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
@@ -253,7 +254,7 @@ class SnapshotJobs implements DueHandler {
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
         ObjectNode config = SnapshotEntity.parse(job.restoreConfig);
         String name = config.path("name").asText();
-        SnapshotStorage.Readers readers =
+        StreamBackups.Readers readers =
                 job.readers(name, tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)));
         storage.restore(job.place(), config, readers, job.secrets(), progress::set);
         opened.fire(new StreamOpened(job.accountId, name, true));

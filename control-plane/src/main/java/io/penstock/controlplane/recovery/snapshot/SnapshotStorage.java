@@ -2,6 +2,7 @@ package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamBackups.Readers;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -31,14 +32,6 @@ public interface SnapshotStorage {
     record PrivateConsumers(List<String> connectors, long copies) {
         public static final PrivateConsumers NONE = new PrivateConsumers(List.of(), 0);
     }
-
-    /**
-     * Whose private consumers a restored stream keeps.
-     *
-     * @param connectors their ids
-     * @param copies the mirrors and sources of the snapshot's stream
-     */
-    record Readers(List<String> connectors, boolean copies) {}
 
     /**
      * What reads a stored archive, in hex.

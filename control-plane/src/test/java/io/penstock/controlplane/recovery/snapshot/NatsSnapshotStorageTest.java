@@ -9,8 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.NatsStreamBackups;
 import io.penstock.controlplane.clients.broker.NodeAccess;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.StreamBackups;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.testkit.ServerProcess;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Snapshots of a stream with two messages, which fill two chunks, and two consumers on a real node. */
 @Tag("e2e")
 class NatsSnapshotStorageTest {
-    private static final SnapshotStorage.Readers NOBODY = new SnapshotStorage.Readers(List.of(), false);
+    private static final StreamBackups.Readers NOBODY = new StreamBackups.Readers(List.of(), false);
     private static ServerProcess node;
     private static NodeAccess access;
     private static JetStream jetStream;
@@ -42,7 +44,9 @@ class NatsSnapshotStorageTest {
                 RealBrokerResource.executable(), folder, "jetstream { store_dir: \"" + folder.resolve("js") + "\" }");
         access = new NodeAccess(node.url());
         jetStream = access.jetStream();
-        storage = new NatsSnapshotStorage(access.broker(), jetStream, new ObjectMapper());
+        ObjectMapper json = new ObjectMapper();
+        storage = new NatsSnapshotStorage(
+                access.broker(), jetStream, new NatsStreamBackups(access.broker(), jetStream, json), json);
         jetStream.call("acct", "STREAM.CREATE.S", json("name:'S',subjects:['s']"));
         for (String name : List.of("a", "b")) {
             jetStream.call(

@@ -30,13 +30,23 @@ public final class SnapshotReceiver implements AutoCloseable {
     /** Only an archive's last chunk is short. The size varies, so that an exact fit does not recur at the next attempt. */
     private final int chunkBytes = CHUNK_BYTES - ThreadLocalRandom.current().nextInt(1024);
 
-    private final Connection connection;
-    private final Dispatcher dispatcher;
     private final String inbox;
-    private final BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
+    private final int maxChunksAhead;
     private final Queue<String> unacknowledged = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+
+    /** Where the next chunk is read from. Owned by the writing thread. */
+    private Feed current;
+
+    /** Sends the acknowledgements. It differs from {@link #current} during a move. */
+    private volatile Feed newest;
+
+    /** The chunks below this number came from an earlier feed. Owned by the writing thread. */
+    private long movedAt;
+
+    /** The highest number that has arrived on any feed. Guarded by this. */
+    private long highest;
 
     /** Chunks that were acknowledged before they were written. Guarded by this. */
     private int ahead;
@@ -53,14 +63,52 @@ public final class SnapshotReceiver implements AutoCloseable {
         }
     }
 
-    public SnapshotReceiver(Connection connection) throws BrokenException {
-        this.connection = connection;
-        this.inbox = connection.createInbox();
-        try {
-            this.dispatcher = connection.createDispatcher(this::arrived).subscribe(inbox);
-        } catch (IllegalStateException e) {
-            throw new BrokenException("the connection was lost", e);
+    /** The inbox's subscription on one connection. */
+    private final class Feed {
+        final Connection connection;
+        final BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
+        private final Dispatcher dispatcher;
+
+        /** The number of its first chunk. Written by the dispatcher. */
+        volatile long first = Long.MAX_VALUE;
+
+        Feed(Connection connection) throws BrokenException {
+            this.connection = connection;
+            try {
+                this.dispatcher = connection.createDispatcher(this::arrived).subscribe(inbox);
+            } catch (IllegalStateException e) {
+                throw new BrokenException("the connection was lost", e);
+            }
         }
+
+        private void arrived(Message chunk) {
+            long number = numberOf(chunk);
+            owe(number, chunk.getReplyTo());
+            chunks.add(chunk);
+            if (number > 0 && number < first) {
+                first = number;
+            }
+        }
+
+        void close() {
+            try {
+                connection.closeDispatcher(dispatcher);
+            } catch (IllegalStateException | IllegalArgumentException _) {
+                // It ended with the connection.
+            }
+        }
+    }
+
+    public SnapshotReceiver(Connection connection) throws BrokenException {
+        this(connection, MAX_CHUNKS_AHEAD);
+    }
+
+    /** @param maxChunksAhead for how many seconds the writer may stall; each takes 64 KiB */
+    public SnapshotReceiver(Connection connection, int maxChunksAhead) throws BrokenException {
+        this.inbox = connection.createInbox();
+        this.maxChunksAhead = maxChunksAhead;
+        this.current = new Feed(connection);
+        this.newest = current;
         var _ = timer.scheduleWithFixedDelay(this::keepAlive, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -69,17 +117,39 @@ public final class SnapshotReceiver implements AutoCloseable {
         return Map.of("deliver_subject", inbox, "chunk_size", chunkBytes, "window_size", WINDOW_BYTES);
     }
 
-    private void arrived(Message chunk) {
-        if (chunk.getReplyTo() != null) {
-            unacknowledged.add(chunk.getReplyTo());
+    /**
+     * Goes on over another connection of the account. The former one must stay open while {@link #isMoving}, and no second
+     * move may begin until then. Call both from the writing thread.
+     */
+    public void moveTo(Connection connection) throws BrokenException {
+        newest = new Feed(connection);
+    }
+
+    public boolean isMoving() {
+        return !current.equals(newest);
+    }
+
+    /** The last token of a chunk's reply subject counts from 1. A message without one has 0. */
+    private static long numberOf(Message chunk) {
+        String reply = chunk.getReplyTo();
+        try {
+            return reply == null ? 0 : Long.parseLong(reply.substring(reply.lastIndexOf('.') + 1));
+        } catch (NumberFormatException _) {
+            return 0;
         }
-        chunks.add(chunk);
+    }
+
+    /** During a move, chunks arrive twice and out of order. The node only counts the acknowledgements. */
+    private synchronized void owe(long number, String reply) {
+        for (; highest < number; highest++) {
+            unacknowledged.add(reply);
+        }
     }
 
     public void transferTo(OutputStream out) throws IOException {
         boolean ended = false;
         for (long number = 1; ; number++) {
-            Message chunk = next();
+            Message chunk = next(number);
             if (chunk.isStatusMessage()) {
                 if (chunk.getStatus().getCode() != COMPLETE) {
                     throw broken("the node gave up with " + chunk.getStatus().getMessageWithCode());
@@ -90,7 +160,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                 return;
             }
             // Routes drop messages while they reconnect.
-            if (chunk.getReplyTo() == null || !chunk.getReplyTo().endsWith("." + number)) {
+            if (numberOf(chunk) != number) {
                 throw broken("chunk " + number + " of the archive was lost");
             }
             out.write(chunk.getData());
@@ -99,9 +169,22 @@ public final class SnapshotReceiver implements AutoCloseable {
         }
     }
 
-    private Message next() throws IOException {
+    private Message next(long number) throws IOException {
+        if (isMoving() && newest.first <= number) {
+            current.close();
+            current = newest;
+            movedAt = number;
+        }
+        Message chunk = poll();
+        while (numberOf(chunk) > 0 && numberOf(chunk) < movedAt) {
+            chunk = poll();
+        }
+        return chunk;
+    }
+
+    private Message poll() throws IOException {
         try {
-            Message chunk = chunks.poll(SILENCE_SECONDS, TimeUnit.SECONDS);
+            Message chunk = current.chunks.poll(SILENCE_SECONDS, TimeUnit.SECONDS);
             if (chunk == null) {
                 throw broken("the node stopped sending the archive");
             }
@@ -125,7 +208,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     private synchronized void keepAlive() {
-        if (!acknowledgedLately && ahead < MAX_CHUNKS_AHEAD && acknowledge()) {
+        if (!acknowledgedLately && ahead < maxChunksAhead && acknowledge()) {
             ahead++;
         }
         acknowledgedLately = false;
@@ -135,7 +218,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         String reply = unacknowledged.poll();
         try {
             if (reply != null) {
-                connection.publish(reply, null);
+                newest.connection.publish(reply, null);
             }
         } catch (IllegalStateException _) {
             // The connection is lost, and the wait for the next chunk reports it.
@@ -146,10 +229,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        try {
-            connection.closeDispatcher(dispatcher);
-        } catch (IllegalStateException | IllegalArgumentException _) {
-            // It ended with the connection.
+        current.close();
+        if (isMoving()) {
+            newest.close();
         }
     }
 }

@@ -44,6 +44,24 @@ class SnapshotReceiverTest {
         assertThat(node.published()).containsExactly("ack.1", "ack.2");
     }
 
+    @Test
+    void aMoveToAnotherConnectionWritesAndAcknowledgesEachChunkOnce() throws Exception {
+        TestingConnection other = new TestingConnection();
+        chunk("ack.1", full);
+        receiver.moveTo(other.connection());
+        other.deliver(new NatsMessage("_INBOX.1", "ack.3", new byte[full]));
+        chunk("ack.2", full);
+        chunk("ack.3", full);
+        other.deliver(new NatsMessage("_INBOX.1", "ack.4", new byte[7]));
+        other.deliver(status(204));
+
+        receiver.transferTo(archive);
+
+        assertThat(archive.size()).isEqualTo(3 * full + 7);
+        assertThat(receiver.isMoving()).isFalse();
+        assertThat(other.published()).hasSize(4);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ack.3, 1, 204, chunk 2 of the archive was lost",
@@ -68,7 +86,11 @@ class SnapshotReceiverTest {
     }
 
     private void end(int code) throws InterruptedException {
-        node.deliver(new NatsMessage("_INBOX.1", null, new byte[0]) {
+        node.deliver(status(code));
+    }
+
+    private static NatsMessage status(int code) {
+        return new NatsMessage("_INBOX.1", null, new byte[0]) {
             @Override
             public boolean isStatusMessage() {
                 return true;
@@ -78,6 +100,6 @@ class SnapshotReceiverTest {
             public Status getStatus() {
                 return new Status(code, "end");
             }
-        });
+        };
     }
 }
