@@ -557,6 +557,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/data": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Export an account's streams and buckets
+         * @description A ZIP file with each stream's configuration, messages and consumers, in folders that `nats backup restore` reads. It is streamed and needs no room in the account. If it fails, the connection is cut and the audit log says why. Also needs `streams:read` and `consumers:read`, and for buckets `kv:read` and `objects:read`.
+         */
+        get: operations["exportAccountData"];
+        put?: never;
+        /**
+         * Import an account's export
+         * @description The body is the file as it was downloaded. Streams whose names are free are added, and nothing is overwritten, so the call can be repeated. Check `complete` in the answer. A damaged file gets 422; `params.streams` of an error says what was done until then. Also needs `streams:write` and `consumers:write`, and for buckets `kv:write` and `objects:write`.
+         */
+        post: operations["importAccountData"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/data/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * See what an export of an account would hold
+         * @description It needs the export's permissions, and is refused when the export would be.
+         */
+        get: operations["getAccountDataSummary"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/dead-letter-consumers": {
         parameters: {
             query?: never;
@@ -5780,6 +5824,22 @@ export interface components {
             default_permissions?: components["schemas"]["PermissionSet"] | null;
             mappings?: components["schemas"]["SubjectMapping"][] | null;
         };
+        AccountDataSummary: {
+            /**
+             * Format: int64
+             * @description Buckets included.
+             */
+            streams: number;
+            /** Format: int64 */
+            consumers: number;
+            messages: string;
+            /**
+             * Format: int64
+             * @description What the messages take in their streams. The file is compressed.
+             */
+            bytes: number;
+            left_out: components["schemas"]["OmittedStream"][];
+        };
         /** @description Where an account's streams serve, and what a switch would leave behind. */
         AccountFailover: {
             home_region: string;
@@ -5801,6 +5861,11 @@ export interface components {
             operation: components["schemas"]["Operation"] | null;
             /** @description The last call of that operation. */
             request: components["schemas"]["FailoverRequest"] | null;
+        };
+        AccountImport: {
+            /** @description Whether every stream of the file is `imported` or `already_imported`. */
+            complete: boolean;
+            streams: components["schemas"]["ImportedStream"][];
         };
         AccountJwt: {
             /** @description The account's key (A…): the `issuer_account` of the user JWTs that you sign. */
@@ -8611,6 +8676,19 @@ export interface components {
             allow_trace?: boolean;
             activation_token?: string;
         };
+        ImportedStream: {
+            name: string;
+            /** @enum {string} */
+            result: "imported" | "already_imported" | "skipped" | "failed" | "not_reached";
+            /** @description Why it was skipped or has failed. */
+            reason: string | null;
+            /** @description What the imported stream has now. */
+            messages: string | null;
+            /** Format: int64 */
+            consumers: number | null;
+            /** @description How it differs from the exported stream, or what it waits for. */
+            notes: string[];
+        };
         InvalidParameter: {
             field: string;
             rule: string;
@@ -10190,6 +10268,10 @@ export interface components {
         OfferPage: {
             data: components["schemas"]["Offer"][];
             page: components["schemas"]["Page"];
+        };
+        OmittedStream: {
+            name: string;
+            reason: string;
         };
         Onboarding: {
             credential_created: components["schemas"]["OnboardingStep"];
@@ -14745,6 +14827,98 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["CredentialResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    exportAccountData: {
+        parameters: {
+            query?: {
+                /** @description Only these, separated by commas. A name may end in `*`. A bucket is `KV_<bucket>` or `OBJ_<bucket>`. */
+                streams?: string;
+                /** @description Not these; written like `streams`. */
+                except?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/zip": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    importAccountData: {
+        parameters: {
+            query?: {
+                /** @description For every stream, in place of its own number. */
+                replicas?: number;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AccountImport"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAccountDataSummary: {
+        parameters: {
+            query?: {
+                /** @description Only these, separated by commas. A name may end in `*`. A bucket is `KV_<bucket>` or `OBJ_<bucket>`. */
+                streams?: string;
+                /** @description Not these; written like `streams`. */
+                except?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AccountDataSummary"];
                 };
             };
             default: components["responses"]["Problem"];

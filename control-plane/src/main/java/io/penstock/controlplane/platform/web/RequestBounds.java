@@ -4,7 +4,6 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.quarkus.vertx.http.runtime.VertxHttpRecorder;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.container.ContainerRequestContext;
@@ -33,7 +32,8 @@ public final class RequestBounds {
     /** The largest object that can be uploaded. */
     public static final long MAX_UPLOAD_BYTES = 1L << 30;
 
-    private static final Pattern UPLOAD = Pattern.compile("/v1/accounts/\\w+/objects/[\\w-]+/contents/.+");
+    private static final Pattern UPLOAD =
+            Pattern.compile("PUT /v1/accounts/\\w+/objects/[\\w-]+/contents/.+|POST /v1/accounts/\\w+/data");
     private static final String UPLOAD_SIZE = "penstock.upload-size";
 
     private RequestBounds() {}
@@ -41,8 +41,7 @@ public final class RequestBounds {
     /** An upload is streamed and has its own bound, so its length is hidden from the checks of other bodies. */
     private static void exemptUpload(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        if (request.method().equals(HttpMethod.PUT)
-                && UPLOAD.matcher(routing.normalizedPath()).matches()) {
+        if (UPLOAD.matcher(request.method() + " " + routing.normalizedPath()).matches()) {
             String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
             routing.put(UPLOAD_SIZE, length == null ? -1L : Long.parseLong(length));
             request.headers().remove(HttpHeaders.CONTENT_LENGTH);

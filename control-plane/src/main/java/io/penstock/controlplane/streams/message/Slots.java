@@ -17,6 +17,7 @@ public class Slots {
         EXPORT("exports", 1, 4),
         TAIL("live tails", 4, 24),
         REQUEST("requests", 4, 32),
+        ACCOUNT_DATA("exports and imports of accounts", 2, 16),
         TRANSFER("uploads and downloads", 4, 32);
 
         private final String plural;

@@ -1,0 +1,130 @@
+package io.penstock.controlplane.recovery.accountdata;
+
+import io.penstock.controlplane.clients.broker.StreamBackups;
+import io.penstock.controlplane.clients.command.Caller;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.streams.message.StreamedAnswer;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.transfer.Transfer;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Sends an export as the answer to a request. */
+@ApplicationScoped
+class AccountExports {
+    private static final String ACTION = "account.exported";
+    private static final int PIECE_BYTES = 64 << 10;
+    private static final DateTimeFormatter FILE_TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final AccountAccess access;
+    private final StreamAccess streams;
+    private final StreamBackups backups;
+    private final Caller caller;
+    private final Audit audit;
+    private final Clock clock;
+
+    AccountExports(
+            AccountAccess access,
+            StreamAccess streams,
+            StreamBackups backups,
+            Caller caller,
+            Audit audit,
+            Clock clock) {
+        this.access = access;
+        this.streams = streams;
+        this.backups = backups;
+        this.caller = caller;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    /** Once the answer has begun, a failure can only cut it. The audit log then has the reason. */
+    void send(String orgId, String account, ExportPlan plan, RoutingContext routing) {
+        Instant now = clock.instant();
+        String path = "/v1/accounts/" + account;
+        String name = access.require(account, (scope, row) -> {
+            audit.success(
+                    scope,
+                    ACTION,
+                    path,
+                    Map.of("name", row.name, "streams", plan.parts().size(), "size", plan.bytes()));
+            return row.name;
+        });
+        Manifest manifest = new Manifest(account, now.toString(), plan.entries());
+        String file = StreamedAnswer.attachment(name + "-" + FILE_TIME.format(now) + ".zip");
+        try (StreamedAnswer answer =
+                new StreamedAnswer(routing, Map.of("Content-Type", "application/zip", "Content-Disposition", file))) {
+            OutputStream out = new BufferedOutputStream(output(answer, Transfer.of(routing)), PIECE_BYTES);
+            ExportWriter writer = new ExportWriter(out, manifest.toJson(plan.leftOut()));
+            writer.finish(writeStreams(orgId, account, plan, writer));
+            answer.end(new byte[0]);
+        } catch (IOException | ProblemException cut) {
+            Map<String, String> details = Map.of("name", name, "reason", String.valueOf(cut.getMessage()));
+            caller.onResource(account, scope -> {
+                audit.failure(scope, ACTION, path, details);
+                return null;
+            });
+        }
+    }
+
+    /** Returns the names of the streams that were deleted before their turn. */
+    private List<String> writeStreams(String orgId, String account, ExportPlan plan, ExportWriter writer)
+            throws IOException {
+        List<String> deleted = new ArrayList<>();
+        for (ExportPlan.Part part : plan.parts()) {
+            try {
+                Optional<StreamAccess.Found> present =
+                        streams.living(orgId, account, part.stream().name());
+                if (present.isEmpty()) {
+                    deleted.add(part.entry().name());
+                    continue;
+                }
+                backups.backUp(
+                        account,
+                        present.get().info(),
+                        state -> writer.begin(part.entry(), plan.config(part, present.get()), state));
+            } catch (IOException | ProblemException failed) {
+                throw new IOException("At stream " + part.stream().name() + ": " + failed.getMessage(), failed);
+            }
+        }
+        return deleted;
+    }
+
+    private static OutputStream output(StreamedAnswer answer, Transfer transfer) {
+        Pace pace = new Pace();
+        return new OutputStream() {
+            @Override
+            public void write(int value) {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                long began = Pace.clientNanos(transfer);
+                if (!answer.write(Arrays.copyOfRange(bytes, offset, offset + length))) {
+                    // This throws the reason if the account may transfer no more.
+                    transfer.answered();
+                    throw ProblemException.of(ErrorCode.UNAVAILABLE, "The client is gone or has stopped reading.");
+                }
+                pace.count(Pace.clientNanos(transfer) - began, length);
+            }
+        };
+    }
+}

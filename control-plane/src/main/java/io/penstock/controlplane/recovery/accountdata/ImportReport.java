@@ -1,0 +1,58 @@
+package io.penstock.controlplane.recovery.accountdata;
+
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.recovery.accountdata.AccountDataResource.AccountImport;
+import io.penstock.controlplane.recovery.accountdata.AccountDataResource.ImportedStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What an import has done so far with each stream of its file. Not thread-safe. */
+final class ImportReport {
+    enum Result {
+        IMPORTED,
+        ALREADY_IMPORTED,
+        SKIPPED,
+        FAILED,
+        NOT_REACHED;
+
+        String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Map<String, ImportedStream> streams = new LinkedHashMap<>();
+
+    ImportReport(Manifest manifest) {
+        manifest.streams().forEach(entry -> absent(entry.name(), Result.NOT_REACHED, null));
+    }
+
+    void present(String name, Result result, StreamInfo stream, List<String> notes) {
+        streams.put(
+                name,
+                new ImportedStream(name, result.code(), null, stream.messagesText(), stream.consumerCount(), notes));
+    }
+
+    void absent(String name, Result result, String reason) {
+        streams.put(name, new ImportedStream(name, result.code(), reason, null, null, List.of()));
+    }
+
+    /** Once the file has proved whole, a stream that never came was deleted during the export. */
+    void end() {
+        streams.values().removeIf(stream -> stream.result().equals(Result.NOT_REACHED.code()));
+    }
+
+    /** The number of streams for each result that occurs. */
+    Map<String, Object> counts() {
+        Map<String, Integer> counts = new TreeMap<>();
+        streams.values().forEach(stream -> counts.merge(stream.result(), 1, Integer::sum));
+        return new TreeMap<>(counts);
+    }
+
+    AccountImport view() {
+        List<String> there = List.of(Result.IMPORTED.code(), Result.ALREADY_IMPORTED.code());
+        return new AccountImport(there.containsAll(counts().keySet()), List.copyOf(streams.values()));
+    }
+}
