@@ -47,6 +47,7 @@ export const TASKS = [
   task('Create an alert rule', `${ACCOUNT}/alerts`, 'new add threshold', { tab: 'rules' }),
   task('Choose where alerts go', `${ACCOUNT}/alerts`, 'notifications channels email webhook', { tab: 'channels' }),
   task('See how much storage is left', `${ACCOUNT}/settings`, 'room space capacity disk reserved quota'),
+  task('Export or import all data', `${ACCOUNT}/settings`, 'download upload backup zip move migrate account'),
   task('Export the account as Terraform', `${ACCOUNT}/settings`, 'hcl iac'),
   task('Invite a member', `${ORG}/members`, 'add invitation colleague teammate user'),
   task('Give a role', `${ORG}/members`, 'roles rbac permissions', { tab: 'roles' }),

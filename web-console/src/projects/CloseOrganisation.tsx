@@ -5,6 +5,7 @@ import { useOrganization } from '../api/organization';
 import { useRefresh, useTree } from '../api/queries';
 import { usePrincipal } from '../api/resources';
 import { denied } from '../frame/permissions';
+import { ExportFirst } from '../settings/ExportOffer';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
 import { Section } from '../ui/Page';
@@ -55,7 +56,14 @@ export function CloseOrganisation({ org }: { org: string }) {
           await api.POST('/v1/orgs/{org}/actions/close', { params: { path: { org } }, body: { name } });
           await refresh('organization', 'tree', 'limits', 'billing');
         }}
-      />
+      >
+        <ExportFirst
+          accounts={accounts.map(({ project, account }) => ({
+            value: account.id,
+            label: `${project.name}/${account.name}`,
+          }))}
+        />
+      </DangerDialog>
     </Section>
   );
 }

@@ -12,6 +12,7 @@ import { DangerDialog } from '../ui/DangerDialog';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Section } from '../ui/Page';
 import { noteDone } from '../ui/done-notes';
+import { ExportFirst } from './ExportOffer';
 
 /** Deleting the account: with its counts, and until when it can be had again. */
 export function DangerZone({ account, blocked }: { account: Account; blocked: string | null }) {
@@ -57,7 +58,9 @@ export function DangerZone({ account, blocked }: { account: Account; blocked: st
           await refresh('account', 'tree', 'operations');
           noteDone(`Account ${account.name} is being deleted.`);
         }}
-      />
+      >
+        <ExportFirst accounts={[{ value: account.id, label: account.name }]} />
+      </DangerDialog>
     </Section>
   );
 }

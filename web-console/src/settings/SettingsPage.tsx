@@ -19,6 +19,7 @@ import { PageHead, Section } from '../ui/Page';
 import { CopyTerraform } from '../ui/Terraform';
 import { noteDone } from '../ui/done-notes';
 import { DangerZone } from './DangerZone';
+import { DataSection } from './DataSection';
 import { DefaultPermissions } from './DefaultPermissions';
 import { DeletedSection, OperationsSection } from './DeletedSection';
 import { LimitsSection } from './LimitsSection';
@@ -59,6 +60,7 @@ export function SettingsPage() {
           <RateLimitsSection account={account} blocked={no} />
           <DefaultPermissions account={account} blocked={no} />
           <MappingsSection account={account} blocked={no} />
+          <DataSection account={account.id} />
           <DeletedSection account={account} />
           <OperationsSection account={account} />
           <DangerZone account={account} blocked={no} />

@@ -25,6 +25,13 @@ export const SNAPSHOT = {
 export const snapshotsRoutes = [
   routes(ACCOUNT, {
     'GET /snapshots': ({ state }) => page(state.streams.size ? [SNAPSHOT] : []),
+    'GET /data/summary': ({ state }) => ({
+      streams: state.streams.size,
+      consumers: 2,
+      messages: SNAPSHOT.messages,
+      bytes: SNAPSHOT.stream_bytes,
+      left_out: [{ name: 'OLD_ORDERS', reason: 'It is deleted. Restore it to export it.' }],
+    }),
     'GET /snapshot-schedules': ({ state }) => page(state.snapshotSchedules),
     'POST /snapshot-schedules': ({ state, body, now }) =>
       added(state.snapshotSchedules, {
