@@ -10,7 +10,7 @@ Measures whole processes, many of them beside a real nats-server. It needs a qui
   throughput and latency   core js shapes cluster distance latency edge mqtt schemas connectors
   size and isolation       scale sizes large-stream archive memory neighbours fleet
   starts and recovery      start recovery catch-up restarts
-  the services             tenants identities billing console terraform
+  the services             tenants identities export billing console terraform
   the last release         release
 EOF
 }
@@ -24,6 +24,7 @@ run_bench() {
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
   if [ "${1:-}" = restarts ]; then shift; bench_restarts "$@"; return; fi
   if [ "${1:-}" = identities ]; then shift; bench_identities "$@"; return; fi
+  if [ "${1:-}" = export ]; then shift; bench_export "$@"; return; fi
   if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; bench_connectors "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   [ -x "$SERVER_DIST/nats-server" ] || build_server
@@ -162,6 +163,29 @@ on a stack of its own. Also measures a neighbour's waits."
   need_go; install_browser; install_clients; build_all
   ulimit -n "$(ulimit -Hn)"
   (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_USERS=$users npx playwright test -c bench identities.bench)
+}
+
+bench_export() {
+  local mib=5120 streams=100 usage="usage: ./penstock bench export [--mib 5120] [--streams 100]
+
+Exports a full account and imports it into another, on a stack of its own or on the one that
+PENSTOCK_E2E_HOME names. From 1024 MiB on it measures the control plane's memory. Needs five
+times the size on disk."
+  while [ $# -gt 0 ]; do
+    case $1:${2:-} in
+      --*=*:*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+      --mib:?*) mib=$2; shift 2 ;;
+      --streams:?*) streams=$2; shift 2 ;;
+      -h:* | --help:*) say "$usage"; return ;;
+      *) die "$usage" ;;
+    esac
+  done
+  [[ $mib =~ ^[1-9][0-9]{0,5}$ && $streams =~ ^[1-9][0-9]{0,2}$ ]] || die "$usage"
+  . "$ROOT/scripts/suites.sh"
+  install_browser; install_clients
+  [ -n "${PENSTOCK_E2E_HOME:-}" ] || build_all
+  (cd "$ROOT/tests/e2e" && PENSTOCK_EXPORT_MIB=$mib PENSTOCK_EXPORT_STREAMS=$streams \
+    npx playwright test -c bench export.bench)
 }
 
 # Builds the stack, and sets it up for hundreds of organisations.
