@@ -143,7 +143,8 @@ class AccountImports {
     private StreamInfo restore(String account, ExportReader file, Manifest.Entry entry, Step.Restore step)
             throws IOException, RefusedException {
         List<String> own = access.require(account, (scope, _) -> connectors.idsOf(scope, account, entry.name()));
-        // A copy names its consumer after its account. In another account, the old consumer would keep messages forever.
+        // A copy names its consumer after its account. In another account, the old consumer would keep messages
+        // forever.
         boolean copied = entry.copied() && file.manifest().account().equals(account);
         StreamBackups.Readers readers = new StreamBackups.Readers(own, copied);
         // The node waits only 5 s for the first piece.
