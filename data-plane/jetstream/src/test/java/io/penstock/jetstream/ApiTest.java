@@ -148,6 +148,13 @@ class ApiTest {
     }
 
     @Test
+    void anApplicationCreatesItsRestoredStreamAgain() {
+        node.createStream("S", "\"subjects\":[\"s.>\"],\"metadata\":{\"penstock.restored_from\":\"snap\"}");
+        JsonNode again = node.createStream("S", "\"subjects\":[\"s.>\"]");
+        assertThat(again.get("error")).isNull();
+    }
+
+    @Test
     void updatesWhatMayChange() {
         node.createStream("S", "\"subjects\":[\"s.>\"]");
         for (int i = 0; i < 5; i++) {

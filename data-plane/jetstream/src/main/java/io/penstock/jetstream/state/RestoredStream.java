@@ -20,8 +20,8 @@ import java.util.Map;
  * the node's own streams takes part. Not thread-safe.
  */
 public final class RestoredStream {
-    /** The control plane puts the snapshot's id into the stream's metadata under this key. */
-    private static final String RESTORED_FROM = "penstock.restored_from";
+    /** The control plane puts the snapshot's or export's id into the stream's metadata under this key. */
+    public static final String RESTORED_FROM = "penstock.restored_from";
 
     private final StreamMachine scratch;
     private final long now;

@@ -12,6 +12,7 @@ import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.config.Supersession;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -40,6 +41,7 @@ public final class AccountPolicy {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
             }
+            config = MetadataFlag.inherit(RestoredStream.RESTORED_FROM, existing, config);
             return DeclaredReplicas.set(withArchive(existing, config), DeclaredReplicas.of(existing));
         }
         return withDeclared(account, config, Math.max(1, asked.numReplicas()));
