@@ -111,7 +111,8 @@ export class TestingApi {
     const { method } = request;
     const { pathname, search, searchParams } = new URL(request.url);
     const sent = await request.text();
-    const body = JSON.parse(sent || '{}') as Call['body'];
+    const isFile = request.headers.get('content-type') === 'application/octet-stream';
+    const body = (isFile ? {} : JSON.parse(sent || '{}')) as Call['body'];
     this.calls.push(`${method} ${pathname}${search}`);
     if (this.slow?.test(pathname)) await new Promise(() => undefined);
     const { path, params } = matchPath(pathname);

@@ -2298,7 +2298,10 @@ export interface paths {
         /** List streams */
         get: operations["listStreams"];
         put?: never;
-        /** Create a stream */
+        /**
+         * Create a stream
+         * @description The body may also be the answer of `getStream`, the output of `nats stream info --json`, or a configuration file of the nats CLI. What is no setting in them is ignored.
+         */
         post: operations["createStream"];
         delete?: never;
         options?: never;
@@ -2719,6 +2722,26 @@ export interface paths {
         get: operations["listMessages"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/messages/actions/import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Import exported messages
+         * @description The body is an export in NDJSON, of at most 10,000 messages and 16 MiB. All lines are checked first. The messages are then published in order, and get new sequences and times. If that stops midway, `params.skip` of the problem says where to go on.
+         */
+        post: operations["importMessages"];
         delete?: never;
         options?: never;
         head?: never;
@@ -9592,6 +9615,20 @@ export interface components {
             size: number;
             payload: components["schemas"]["Payload"];
             decoded?: components["schemas"]["DecodedPayload"];
+        };
+        MessageImportResult: {
+            /**
+             * Format: int64
+             * @description Messages that the stream stored.
+             */
+            imported: number;
+            /**
+             * Format: int64
+             * @description Messages that it did not store, because their `Nats-Msg-Id` is in its duplicate window.
+             */
+            duplicates: number;
+            /** @description Headers that were left out, because they were instructions to the first stream. */
+            dropped_headers: string[];
         };
         MessagePage: {
             data: components["schemas"]["Message"][];
@@ -20238,6 +20275,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MessagePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    importMessages: {
+        parameters: {
+            query?: {
+                /** @description Put before each subject, such as `copy`. */
+                subject_prefix?: string;
+                /** @description Leave out this many first messages. */
+                skip?: number;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MessageImportResult"] | components["schemas"]["DryRun"];
                 };
             };
             default: components["responses"]["Problem"];

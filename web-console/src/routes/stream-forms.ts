@@ -5,8 +5,10 @@ export const streamCreate = createRoute({
   getParentRoute: () => streams,
   path: '/~new',
   staticData: { crumb: { text: 'Create' } },
-  validateSearch: (search: Record<string, unknown>): { from?: string } =>
-    typeof search.from === 'string' && search.from ? { from: search.from } : {},
+  validateSearch: (search: Record<string, unknown>): { from?: string; clone?: string } => {
+    if (typeof search.clone === 'string' && search.clone) return { clone: search.clone };
+    return typeof search.from === 'string' && search.from ? { from: search.from } : {};
+  },
   component: lazyRouteComponent(() => import('../streams/StreamCreatePage'), 'StreamCreatePage'),
 });
 

@@ -7,6 +7,7 @@ import { briefConfig, fromStream } from './stream-model';
 import { ManagedFields } from './ManagedFields';
 import { CodeTabs } from '../ui/Code';
 import { Section } from '../ui/Page';
+import { GuardedLink } from '../frame/GuardedLink';
 import { useHere } from '../frame/here';
 import { TITLED_STREAM_FIELDS } from '../lib/titled-fields';
 
@@ -61,6 +62,11 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
           The same as code
         </h2>
         <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(stream)), project.min_replicas, true)} label="The same stream as code" />
+        <p style={{ marginTop: 14 }}>
+          <GuardedLink needs="streams:write" to="/accounts/$account/streams/~new" params={{ account }} search={{ clone: stream.name }}>
+            Clone stream
+          </GuardedLink>
+        </p>
       </aside>
     </div>
   );

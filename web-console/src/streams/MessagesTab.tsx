@@ -17,6 +17,7 @@ import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
 import { Empty, Loading, NoMatch } from '../ui/states';
 import { ExportDialog } from '../messages/ExportDialog';
 import { FilterForm } from '../messages/FilterForm';
+import { ImportButton } from '../messages/ImportButton';
 import { type MessageRow, MessageSplit } from '../messages/MessageSplit';
 import type { Publishing } from '../messages/PublishDialog';
 import { RepublishButton } from '../messages/RepublishButton';
@@ -71,9 +72,12 @@ export function MessagesTab(props: Props) {
         problem={start.problem}
         onApply={(next) => (next.subject === subject && next.q === q && next.cel === cel ? setRun(run + 1) : go(next))}
         after={
-          <Button blocked={denied} onClick={() => setExporting(true)}>
-            Export
-          </Button>
+          <>
+            <Button blocked={denied} onClick={() => setExporting(true)}>
+              Export
+            </Button>
+            <ImportButton account={account} stream={stream.name} />
+          </>
         }
       />
       {search.from === 'live' ? <Live key={JSON.stringify([subject, q, cel])} {...parts} /> : <Stored run={run} {...parts} />}

@@ -20,6 +20,7 @@ import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
 import { useDeletedNamed } from './deleted';
+import { PasteJsonDialog } from './PasteJsonDialog';
 import { StreamAside } from './StreamAside';
 import { overlapOf, StreamFields } from './StreamFields';
 import type { StreamFormApi } from './stream-form';
@@ -58,17 +59,18 @@ export function formReasons(error: ApiError): Partial<Record<keyof StreamForm, s
 /** Starts from an existing stream where the address names one. */
 export function StreamCreatePage() {
   const { account } = useParams({ from: '/accounts/$account/streams/~new' });
-  const { from } = useSearch({ from: '/accounts/$account/streams/~new' });
+  const { from, clone } = useSearch({ from: '/accounts/$account/streams/~new' });
   const { project } = useHere();
-  return from ? <CopyOf account={account} from={from} /> : <Creator account={account} start={{ ...EMPTY_STREAM, replicas: replicasOf(project.default_replicas) }} />;
+  if (clone) return <CopyOf account={account} from={clone} withMessages={false} />;
+  return from ? <CopyOf account={account} from={from} withMessages /> : <Creator account={account} start={{ ...EMPTY_STREAM, replicas: replicasOf(project.default_replicas) }} />;
 }
 
-function CopyOf({ account, from }: { account: string; from: string }) {
+function CopyOf({ account, from, withMessages }: { account: string; from: string; withMessages: boolean }) {
   const query = useStream(account, from);
   if (query.data) {
     // Two streams cannot share a subject, so the copy starts without any.
     // A stream with schedules may have no sources, and a source would empty a work queue.
-    const copies = !query.data.allow_msg_schedules && query.data.retention !== 'workqueue';
+    const copies = withMessages && !query.data.allow_msg_schedules && query.data.retention !== 'workqueue';
     const sources = copies ? [{ ...EMPTY_SOURCE, name: from }] : [];
     const start = { ...fromStream(query.data), name: `${from}_2`, subjects: [], mirror: null, sources, sealed: false };
     return <Creator account={account} start={start} from={from} />;
@@ -84,6 +86,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   const streams = useStreams(account);
   const accountQuery = useAccount(account);
   const [busy, setBusy] = useState(false);
+  const [pasting, setPasting] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   // Kept only when the answer got lost: pressing again then repeats the call instead of making a second one.
   const [unanswered, setUnanswered] = useState<{ config: string; key: string } | null>(null);
@@ -145,7 +148,9 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
             <span>Everything here can be copied as JSON, a nats command, Terraform or curl before you press Create.</span>
           )
         }
+        actions={from ? null : <Button onClick={() => setPasting(true)}>Paste JSON</Button>}
       />
+      {pasting ? <PasteJsonDialog account={account} onClose={() => setPasting(false)} /> : null}
       <div className="form-grid">
         <form onSubmit={submit} noValidate>
           <StreamFields form={form} others={others} account={account} />

@@ -13,6 +13,8 @@ public class MessageSeeds implements MatrixSeeds {
     public Optional<Map<String, Object>> body(String operationId, String name, Map<String, String> ids) {
         return switch (operationId) {
             case "publishMessage", "sendRequest" -> Optional.of(Map.of("subject", "s.sent", "payload", name));
+            case "importMessages" ->
+                Optional.of(Map.of("subject", "s.sent", "payload", Map.of("encoding", "utf8", "data", name)));
             default -> Optional.empty();
         };
     }

@@ -34,6 +34,8 @@ public final class RequestBounds {
 
     private static final Pattern UPLOAD =
             Pattern.compile("PUT /v1/accounts/\\w+/objects/[\\w-]+/contents/.+|POST /v1/accounts/\\w+/data");
+    private static final Pattern MESSAGE_IMPORT =
+            Pattern.compile("POST /v1/accounts/\\w+/streams/[^/]+/messages/actions/import");
     private static final String UPLOAD_SIZE = "penstock.upload-size";
 
     private RequestBounds() {}
@@ -41,7 +43,8 @@ public final class RequestBounds {
     /** An upload is streamed and has its own bound, so its length is hidden from the checks of other bodies. */
     private static void exemptUpload(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        if (UPLOAD.matcher(request.method() + " " + routing.normalizedPath()).matches()) {
+        String call = request.method() + " " + routing.normalizedPath();
+        if (UPLOAD.matcher(call).matches() || MESSAGE_IMPORT.matcher(call).matches()) {
             String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
             routing.put(UPLOAD_SIZE, length == null ? -1L : Long.parseLong(length));
             request.headers().remove(HttpHeaders.CONTENT_LENGTH);

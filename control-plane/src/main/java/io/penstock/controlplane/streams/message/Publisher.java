@@ -16,6 +16,7 @@ import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.Publishing;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.controlplane.tenants.account.SubjectMapping;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -53,8 +54,12 @@ class Publisher {
     }
 
     Messaging.Outgoing checked(String account, MessageSend form) {
+        return checked(form, access.require(account, (scope, row) -> accounts.mappings(row)));
+    }
+
+    static Messaging.Outgoing checked(MessageSend form, List<SubjectMapping> mappings) {
         String subject = form.subject().strip();
-        OwnSubjects.requirePublishable(subject, access.require(account, (scope, row) -> accounts.mappings(row)));
+        OwnSubjects.requirePublishable(subject, mappings);
         Map<String, List<String>> headers = Objects.requireNonNullElse(form.headers(), Map.of());
         headers.forEach(Publisher::checkHeader);
         byte[] payload = Publishing.payload("payload", Objects.requireNonNullElse(form.payload(), ""), form.encoding());

@@ -15,6 +15,7 @@ public class Slots {
     public enum Kind {
         SEARCH("searches", 3, 12),
         EXPORT("exports", 1, 4),
+        IMPORT("imports of messages", 1, 8),
         TAIL("live tails", 4, 24),
         REQUEST("requests", 4, 32),
         ACCOUNT_DATA("exports and imports of accounts", 2, 16),

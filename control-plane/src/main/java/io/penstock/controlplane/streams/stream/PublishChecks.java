@@ -33,10 +33,8 @@ public class PublishChecks {
 
     /** Checks a message against the account, and against the stream that would acknowledge it. */
     public void requireAccepted(String account, String subject, long bytes) {
-        long limit = access.require(account, (_, row) -> accounts.limits(row).payloadBytes());
-        if (limit >= 0 && bytes > limit) {
-            throw refusal("the payload has " + bytes + " bytes, and the account's maximum message size is " + limit);
-        }
+        requireFits(
+                bytes, access.require(account, (_, row) -> accounts.limits(row).payloadBytes()));
         try {
             jetStream.streamsAsKnown(account, subject).stream()
                     .filter(info -> !info.noAck())
@@ -45,6 +43,13 @@ public class PublishChecks {
             if (!Integer.valueOf(JETSTREAM_OFF).equals(refused.params().get("err_code"))) {
                 throw refused;
             }
+        }
+    }
+
+    /** {@code limit} is the account's; -1 for none. */
+    public static void requireFits(long bytes, long limit) {
+        if (limit >= 0 && bytes > limit) {
+            throw refusal("the payload has " + bytes + " bytes, and the account's maximum message size is " + limit);
         }
     }
 

@@ -122,13 +122,20 @@ public class StreamResource {
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createStream", summary = "Create a stream", dryRun = true, parameters = "IdemKey")
+    @Endpoint(
+            id = "createStream",
+            summary = "Create a stream",
+            description =
+                    "The body may also be the answer of `getStream`, the output of `nats stream info --json`, or a"
+                            + " configuration file of the nats CLI. What is no setting in them is ignored.",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(status = 201, schema = "Stream", dryRun = "StreamDryRun")
     public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @QueryParam("replace_deleted") boolean replaceDeleted,
             @Doc(schema = "StreamCreate") Body<ObjectNode> body) {
-        ObjectNode given = body.object();
+        ObjectNode given = StreamDocuments.settings(body.object());
         Boolean protection = StreamForms.takeProtection(given);
         ArchiveSetting.refuseIn(given);
         ObjectNode config = Configs.STREAM.toBroker(given);

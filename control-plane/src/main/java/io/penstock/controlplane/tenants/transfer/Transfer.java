@@ -66,6 +66,11 @@ public final class Transfer {
         pause(countAnswer());
     }
 
+    /** For a call that publishes many messages: counts one, and waits for the rate. Throws as {@link #answered} does. */
+    public void countMessage() {
+        pause(meter.count(terms, upload, 0, 1));
+    }
+
     /** How long the rate has held this transfer back. */
     public long pausedNanos() {
         return pausedNanos;
