@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,8 +31,10 @@ import java.util.stream.Stream;
 @ApplicationScoped
 class AccountFailoverTask implements DueHandler {
     private static final String KIND = "account.failover";
-    /** How many steps may be under way. */
-    private static final int MAX_MOVING = 64;
+    /** How many steps one run of a switch starts. */
+    private static final int MAX_SWITCHING = 64;
+    /** How many streams a mirror or return works on. Each of them polls the broker. */
+    private static final int MAX_COPYING = 16;
 
     private static final int PROMOTION_ABORTED = 19030;
     /** Each attempt pauses the origin. */
@@ -39,7 +43,7 @@ class AccountFailoverTask implements DueHandler {
     private static final int MAX_NAMED_FAILURES = 20;
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration SLOW_POLL = Duration.ofSeconds(10);
-    /** After this time a stream fails when two runs in a row meet an obstacle. */
+    /** A waiting stream fails when no step has changed for this long. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Duration LONGEST = Duration.ofHours(24);
@@ -81,7 +85,8 @@ class AccountFailoverTask implements DueHandler {
         this.clock = clock;
     }
 
-    private record Run(String org, AccountJob job, AccountSurveys.Survey survey, Duration age) {}
+    /** @param unchanged the time since a step last changed */
+    private record Run(String org, AccountJob job, AccountSurveys.Survey survey, Duration unchanged) {}
 
     @Override
     public String kind() {
@@ -109,8 +114,9 @@ class AccountFailoverTask implements DueHandler {
         }
         AccountJob job = AccountJob.decode(stored.request());
         Duration age = Duration.between(job.calledAt(), clock.instant());
+        Duration unchanged = Duration.between(stored.operation().updatedAt(), clock.instant());
         List<Step> before = stored.operation().steps();
-        List<Step> after = advance(task, job, age, before);
+        List<Step> after = advance(task, job, age, unchanged, before);
         tenancy.runAs(task.orgId(), scope -> {
             operations.lock(scope, task.accountId());
             if (!operations.get(scope, task.ref()).state().equals("waiting")) {
@@ -126,7 +132,7 @@ class AccountFailoverTask implements DueHandler {
             } else {
                 boolean goesOn = !current
                         || (!after.equals(before) && !startable(job, after).isEmpty());
-                Duration poll = age.compareTo(PATIENCE) < 0 ? POLL : SLOW_POLL;
+                Duration poll = !after.equals(before) || unchanged.compareTo(PATIENCE) < 0 ? POLL : SLOW_POLL;
                 due.add(
                         scope,
                         KIND,
@@ -159,13 +165,13 @@ class AccountFailoverTask implements DueHandler {
     }
 
     /** The steps after this run. That of a stream which was deleted meanwhile is dropped. */
-    private List<Step> advance(DueTasks.Task task, AccountJob job, Duration age, List<Step> steps) {
+    private List<Step> advance(DueTasks.Task task, AccountJob job, Duration age, Duration unchanged, List<Step> steps) {
         if (age.compareTo(LONGEST) > 0) {
             return stopped(steps, "failed", "It did not finish within 24 hours.");
         }
         Run run;
         try {
-            run = new Run(task.orgId(), job, surveys.of(task.orgId(), task.accountId(), job.calledAt()), age);
+            run = new Run(task.orgId(), job, surveys.of(task.orgId(), task.accountId(), job.calledAt()), unchanged);
         } catch (ProblemException unanswered) {
             // A switch must not surprise anybody hours after it was asked for.
             boolean givesUp = job.action() == AccountJob.Action.SWITCH && age.compareTo(PATIENCE) > 0;
@@ -175,9 +181,15 @@ class AccountFailoverTask implements DueHandler {
                 .filter(step -> hasEnded(step)
                         || run.survey().streams().line(step.name()).isPresent())
                 .toList();
-        List<Step> dueNow = Stream.concat(
-                        left.stream().filter(step -> !hasEnded(step) && !isQueued(step)), startable(job, left).stream())
-                .toList();
+        List<Step> begun =
+                left.stream().filter(step -> !hasEnded(step) && !isQueued(step)).toList();
+        // Steps that began without a region would all wait for it, and then go on at once.
+        boolean holdsBack = job.action() != AccountJob.Action.SWITCH
+                && !begun.isEmpty()
+                && !run.survey().streams().missingRegions().isEmpty();
+        List<Step> dueNow = holdsBack
+                ? begun
+                : Stream.concat(begun.stream(), startable(job, left).stream()).toList();
         Map<String, Step> results = fanOut
                 .each(run.org(), dueNow, step -> advance(run, step), (step, refused) -> refused(run, step, refused))
                 .stream()
@@ -208,8 +220,8 @@ class AccountFailoverTask implements DueHandler {
                 .filter(step -> !job.waitsFor(step.name(), moving))
                 .toList();
         boolean cycle = free.isEmpty() && running == 0;
-        return (cycle ? queued : free)
-                .stream().limit(Math.max(0, MAX_MOVING - running)).toList();
+        int most = job.action() == AccountJob.Action.SWITCH ? MAX_SWITCHING : MAX_COPYING;
+        return (cycle ? queued : free).stream().limit(Math.max(0, most - running)).toList();
     }
 
     private Step advance(Run run, Step step) {
@@ -239,7 +251,7 @@ class AccountFailoverTask implements DueHandler {
                         .map(error -> waiting(run, step, standby.name() + " is not copying: " + error + "."))
                         .orElse(running(step));
             case Move.Promote promote -> {
-                promote(promote, run.job().planned());
+                promote(run.org(), promote, run.job().planned());
                 yield new Step(step.name(), "succeeded", null);
             }
             case Move.TakeBack(Found live) -> {
@@ -263,12 +275,14 @@ class AccountFailoverTask implements DueHandler {
         };
     }
 
-    private void promote(Move.Promote move, boolean planned) {
+    private void promote(String org, Move.Promote move, boolean planned) {
+        Supplier<StreamInfo> promotion =
+                () -> promotions.promote(move.standby(), new PromotionRequest(null, planned), move.origin());
         // A standby that reports an error will not catch up in a second attempt.
         int attempts = planned && move.standby().info().failoverError().isEmpty() ? MAX_PLANNED_ATTEMPTS : 1;
         for (int attempt = 1; ; attempt++) {
             try {
-                var _ = promotions.promote(move.standby(), new PromotionRequest(null, planned), move.origin());
+                var _ = planned ? fanOut.handOver(org, promotion) : promotion.get();
                 return;
             } catch (ProblemException refused) {
                 if (attempt == attempts
@@ -308,7 +322,7 @@ class AccountFailoverTask implements DueHandler {
     }
 
     private static Step waiting(Run run, Step step, String reason) {
-        boolean givesUp = step.state().equals("waiting") && run.age().compareTo(PATIENCE) > 0;
+        boolean givesUp = step.state().equals("waiting") && run.unchanged().compareTo(PATIENCE) > 0;
         return new Step(step.name(), givesUp ? "failed" : "waiting", reason);
     }
 

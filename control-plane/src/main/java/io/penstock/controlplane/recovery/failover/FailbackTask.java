@@ -63,6 +63,7 @@ class FailbackTask implements DueHandler {
     private final SideStreams sides;
     private final Standbys standbys;
     private final StreamDependents dependents;
+    private final StreamFanOut fanOut;
     private final Event<StreamOpened> opened;
     private final Operations operations;
     private final DueTasks due;
@@ -77,6 +78,7 @@ class FailbackTask implements DueHandler {
             SideStreams sides,
             Standbys standbys,
             StreamDependents dependents,
+            StreamFanOut fanOut,
             Event<StreamOpened> opened,
             Operations operations,
             DueTasks due,
@@ -89,6 +91,7 @@ class FailbackTask implements DueHandler {
         this.sides = sides;
         this.standbys = standbys;
         this.dependents = dependents;
+        this.fanOut = fanOut;
         this.opened = opened;
         this.operations = operations;
         this.due = due;
@@ -279,12 +282,14 @@ class FailbackTask implements DueHandler {
             sides.endAllCopying(task, plan.stream());
             ObjectNode planned = JsonNodeFactory.instance.objectNode().put("planned", true);
             var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
-            progress.countPromotion();
-            mirror = new StreamInfo(StreamOpened.aroundPromotion(
-                    opened,
-                    account,
-                    plan.stream(),
-                    () -> jetStream.call(account, "STREAM.PROMOTE." + plan.stream(), planned)));
+            mirror = fanOut.handOver(task.orgId(), () -> {
+                progress.countPromotion();
+                return new StreamInfo(StreamOpened.aroundPromotion(
+                        opened,
+                        account,
+                        plan.stream(),
+                        () -> jetStream.call(account, "STREAM.PROMOTE." + plan.stream(), planned)));
+            });
         }
         dependents.follow(account, List.of(mirror));
         return true;
