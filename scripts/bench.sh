@@ -9,7 +9,7 @@ Measures whole processes, many of them beside a real nats-server. It needs a qui
 
   throughput and latency   core js shapes cluster distance latency edge mqtt schemas connectors
   size and isolation       scale sizes large-stream archive memory neighbours fleet
-  starts and recovery      start recovery catch-up restarts
+  starts and recovery      start recovery catch-up restarts failover
   the services             tenants identities export billing console terraform
   the last release         release
 EOF
@@ -23,6 +23,7 @@ run_bench() {
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
   if [ "${1:-}" = restarts ]; then shift; bench_restarts "$@"; return; fi
+  if [ "${1:-}" = failover ]; then shift; bench_failover "$@"; return; fi
   if [ "${1:-}" = identities ]; then shift; bench_identities "$@"; return; fi
   if [ "${1:-}" = export ]; then shift; bench_export "$@"; return; fi
   if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; bench_connectors "$@"; return; fi
@@ -144,6 +145,27 @@ Needs about 25 GB in the temporary folder."
   . "$ROOT/scripts/suites.sh"
   install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
+}
+
+bench_failover() {
+  local streams=50 usage="usage: ./penstock bench failover [--streams N], with N from 1 to 50
+
+An account with N work queues and buckets (50) and Go and Python workers switches and returns
+three times: planned, with its region killed, and with it frozen. Each region has three nodes."
+  case $#:${1:-} in
+    0:) ;;
+    1:--streams=*) streams=${1#*=} ;;
+    2:--streams) streams=$2 ;;
+    1:-h | 1:--help) say "$usage"; return ;;
+    *) die "$usage" ;;
+  esac
+  [[ $streams =~ ^([1-4]?[1-9]|[1-5]0)$ ]] || die "$usage"
+  . "$ROOT/scripts/suites.sh"
+  need_go; install_browser; install_clients; build_all
+  # The optimising compilers of six nodes would take the cores of a small machine.
+  short_lived_nodes
+  export PENSTOCK_MEMORY=2GiB PENSTOCK_E2E_REGIONS=2 PENSTOCK_E2E_NODES=3
+  (cd "$ROOT/tests/e2e" && PENSTOCK_BENCH_STREAMS=$streams npx playwright test -c bench failover.bench)
 }
 
 bench_identities() {

@@ -20,7 +20,7 @@ run_prettier() {
 # Each language's formatter, linter and type checker over docs/examples, the journeys' clients and the applications.
 lint_examples() (
   local console=$ROOT/web-console e2e=$ROOT/tests/e2e module
-  local scripts=(python "$e2e/clients/worker.py" "$e2e/applications/python")
+  local scripts=(python "$e2e"/clients/{worker,failover}.py "$e2e/applications/python")
   install_clients
   install_staticcheck
   "$PENSTOCK_PYTHON" -m pip install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 || die "ruff and mypy could not be installed"
@@ -32,7 +32,7 @@ lint_examples() (
   done
   ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff "${scripts[@]}" &&
     "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 "${scripts[@]}" &&
-    "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python "$e2e/applications/python") || die "ruff or mypy found faults in the examples"
+    "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python "$e2e/clients/failover.py" "$e2e/applications/python") || die "ruff or mypy found faults in the examples"
   ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs browser/*.{mjs,html} "$e2e"/applications/*.mjs &&
     "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript browser &&
     "$console/node_modules/typescript-native/bin/tsc" --checkers 1 -p "$e2e/tsconfig.examples.json") || die "Prettier, ESLint or tsc found faults in the examples"

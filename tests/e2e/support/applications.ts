@@ -5,35 +5,60 @@ import { createInterface } from 'node:readline';
 import { addresses, root } from './stack.ts';
 
 const goProgram = join(root, 'target', 'go-failover');
+const pythonProgram = join(root, 'tests', 'e2e', 'clients', 'failover.py');
 
 export function buildGoApplication(): void {
   execFileSync('go', ['build', '-o', goProgram, './failover'], { cwd: join(root, 'tests', 'e2e', 'clients', 'go') });
 }
 
-/** A program that stores ten messages a second and receives them again. It has the addresses of all regions. */
+/** A program that stores messages at an interval and receives them again. It has the addresses of all regions. */
 export class Application {
   readonly stored: { id: string; seq: number }[] = [];
   readonly received: string[] = [];
+  /** The jobs that came again after their ack was confirmed. */
+  readonly repeats: { id: string; at: number; confirmedAt: number }[] = [];
   errors = '';
+  private readonly arrivals: number[] = [];
+  private readonly confirmed = new Map<string, number>();
   private readonly child: ChildProcess;
 
   constructor(
-    readonly language: 'go' | 'java',
+    readonly language: 'go' | 'java' | 'python',
     readonly stream: string,
     creds: string,
+    private readonly intervalMs = 100,
   ) {
     const urls = addresses()
       .regions.map(({ client }) => client)
       .join(',');
     const role = stream.startsWith('KV_') ? ['watch', stream.slice(3)] : ['jobs', stream];
-    const child = language === 'go' ? spawn(goProgram, [urls, creds, ...role]) : spawnJava([urls, creds, stream]);
+    const env = { ...process.env, INTERVAL_MS: String(intervalMs) };
+    const child = {
+      go: () => spawn(goProgram, [urls, creds, ...role], { env }),
+      python: () => spawn(process.env.PENSTOCK_PYTHON ?? 'python3', [pythonProgram, urls, creds, ...role], { env }),
+      java: () => spawnJava([urls, creds, stream]),
+    }[language]();
     child.stderr.on('data', (text: Buffer) => (this.errors = (this.errors + text.toString()).slice(-2000)));
     createInterface(child.stdout).on('line', (line) => {
       const [event, id = '', seq] = line.split(' ');
       if (event === 'stored') this.stored.push({ id, seq: Number(seq) });
-      if (event === 'got') this.received.push(id);
+      if (event === 'got') this.receive(id);
+      if (event === 'done') this.confirmed.set(id, Date.now());
     });
     this.child = child;
+  }
+
+  private receive(id: string): void {
+    const confirmedAt = this.confirmed.get(id);
+    if (confirmedAt) this.repeats.push({ id, at: Date.now(), confirmedAt });
+    this.received.push(id);
+    this.arrivals.push(Date.now());
+  }
+
+  /** The longest time without a message that has ended since then, less the interval. */
+  longestPauseMs(since: number): number {
+    const gaps = this.arrivals.map((at, n) => (at < since ? 0 : at - (this.arrivals[n - 1] ?? at) - this.intervalMs));
+    return Math.max(0, ...gaps);
   }
 
   get repeated(): number {

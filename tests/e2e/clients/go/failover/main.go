@@ -1,10 +1,12 @@
 // An ordinary application that knows nothing of regions but their addresses. It prints a line for each event. CREDS may be empty.
+// It stores a message every INTERVAL_MS, by default 100.
 //
 //	failover URLS CREDS jobs STREAM     publishes jobs and works them off
 //	failover URLS CREDS watch BUCKET    puts keys and watches them
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log"
@@ -16,7 +18,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-const interval = 100 * time.Millisecond
+const retry = 500 * time.Millisecond
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -27,7 +29,7 @@ func must[T any](value T, err error) T {
 
 func main() {
 	ctx, name := context.Background(), os.Args[4]
-	options := []nats.Option{nats.DontRandomize()}
+	options := []nats.Option{nats.DontRandomize(), nats.PingInterval(3 * time.Second)}
 	if os.Args[2] != "" {
 		options = append(options, nats.UserCredentials(os.Args[2]))
 	}
@@ -73,13 +75,16 @@ func confirm(job jetstream.Msg, id string) {
 
 // produce stores numbered messages, and repeats each until it is acknowledged.
 func produce(store func(id string) (uint64, error)) {
-	for n := 1; ; time.Sleep(interval) {
+	interval := must(time.ParseDuration(cmp.Or(os.Getenv("INTERVAL_MS"), "100") + "ms"))
+	for n := 1; ; {
 		id := fmt.Sprint("go-", n)
 		if seq, err := store(id); err == nil {
 			fmt.Println("stored", id, seq)
 			n++
+			time.Sleep(interval)
 		} else {
 			log.Print(err)
+			time.Sleep(min(interval, retry))
 		}
 	}
 }
