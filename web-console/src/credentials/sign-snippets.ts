@@ -23,7 +23,10 @@ const jwt = await encodeUser('alice', user, account, claims, {
 writeFileSync('alice.creds', fmtCreds(jwt, user), { mode: 0o600 });
 `;
 
-const go = (account: string, unscoped: boolean) => `// go get github.com/nats-io/jwt/v2@v2.8.2 github.com/nats-io/nkeys@v0.4.16
+const go = (
+  account: string,
+  unscoped: boolean,
+) => `// go get github.com/nats-io/jwt/v2@v2.8.2 github.com/nats-io/nkeys@v0.4.16
 package main
 
 import (

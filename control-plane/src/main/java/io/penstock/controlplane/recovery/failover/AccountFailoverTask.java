@@ -221,7 +221,8 @@ class AccountFailoverTask implements DueHandler {
                 .toList();
         boolean cycle = free.isEmpty() && running == 0;
         int most = job.action() == AccountJob.Action.SWITCH ? MAX_SWITCHING : MAX_COPYING;
-        return (cycle ? queued : free).stream().limit(Math.max(0, most - running)).toList();
+        return (cycle ? queued : free)
+                .stream().limit(Math.max(0, most - running)).toList();
     }
 
     private Step advance(Run run, Step step) {

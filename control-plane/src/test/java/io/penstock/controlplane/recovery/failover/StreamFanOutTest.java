@@ -21,8 +21,7 @@ class StreamFanOutTest {
                 .limit(5)
                 .toList();
         var _ = Await.until(
-                Duration.ofSeconds(60),
-                () -> callers.stream().noneMatch(StreamFanOutTest::runs) ? callers : null);
+                Duration.ofSeconds(60), () -> callers.stream().noneMatch(StreamFanOutTest::runs) ? callers : null);
 
         assertThat(begun).hasValue(4);
         assertThat(fanOut.handOver("other", () -> "done")).isEqualTo("done");
