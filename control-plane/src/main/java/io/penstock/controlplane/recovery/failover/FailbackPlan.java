@@ -102,7 +102,7 @@ record FailbackPlan(
                 .isPresent();
     }
 
-    private static ObjectNode at(long sequence) {
+    static ObjectNode at(long sequence) {
         return JsonNodeFactory.instance.objectNode().put("seq", sequence);
     }
 

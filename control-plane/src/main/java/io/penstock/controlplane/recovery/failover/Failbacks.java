@@ -101,14 +101,10 @@ class Failbacks {
         return Map.of("live_stream", plan.live(), "side_stream", plan.side());
     }
 
-    /**
-     * What a move keeps aside, and the room for its copies.
-     *
-     * @param lostConsumers the superseded stream's durable consumers that the live one lacks
-     */
-    record Estimate(long messages, long jobs, List<CopyRoom.Need> needs, List<String> lostConsumers) {
+    /** What a move keeps aside, and the room for its copies. */
+    record Estimate(long messages, long jobs, List<CopyRoom.Need> needs, ConsumerDifference consumers) {
         static Estimate of(List<CopyRoom.Need> needs) {
-            return new Estimate(0, 0, needs, List.of());
+            return new Estimate(0, 0, needs, new ConsumerDifference(0, List.of(), List.of()));
         }
     }
 
@@ -125,19 +121,16 @@ class Failbacks {
         }
         requireSuccessor(old, live);
         Uncopied uncopied = search.find(account, old, live, true);
+        ConsumerDifference consumers = standbys.consumers(account, old, live);
         List<CopyRoom.Need> needs = new ArrayList<>();
         if (!uncopied.inPlace() || !standbys.canDemote(account, old.name())) {
             needs.addAll(CopyRoom.toFailBack(
-                    old, live, move.home().mirrorOf(live), standbys.consumers(account, live), uncopied.messages()));
+                    old, live, move.home().mirrorOf(live), consumers.toCreate(), uncopied.messages()));
         }
         if (!uncopied.isNothing()) {
             needs.add(new CopyRoom.Need(CopyRoom.Limit.STREAMS, old.replicas(), 1));
         }
-        List<String> lost = new ArrayList<>(standbys.durableNames(account, old));
-        if (!lost.isEmpty()) {
-            lost.removeAll(standbys.durableNames(account, live));
-        }
-        return new Estimate(uncopied.messages(), uncopied.jobs(), needs, lost);
+        return new Estimate(uncopied.messages(), uncopied.jobs(), needs, consumers);
     }
 
     /** For an account's return. A home that is a standby already, or is gone, has nothing to keep aside. Checks no rights. */
@@ -247,6 +240,9 @@ class Failbacks {
         String side = uncopied.isNothing() ? "" : SideForm.name(old.name(), clock.instant());
         if (!side.isEmpty()) {
             setup.createUnchecked(org, account, SideForm.config(side, old, live, uncopied), dryRun);
+        }
+        if (!inPlace && !dryRun) {
+            standbys.createUncopiedConsumers(account, old, live);
         }
         FailbackPlan plan = new FailbackPlan(
                 home,

@@ -1,11 +1,13 @@
 package io.penstock.controlplane.recovery.failover;
 
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.tenants.operation.Operations;
 import jakarta.annotation.Nullable;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What an action on a whole account does, as in the API document. Pure. */
@@ -119,10 +121,21 @@ record FailoverPlan(
 
         /** Null for none. */
         private String lostConsumers(String superseded) {
-            return estimate.lostConsumers().isEmpty()
-                    ? null
-                    : "These consumers are only in the superseded " + superseded + ", and will be deleted: "
-                            + String.join(", ", estimate.lostConsumers()) + ". Create those that you need again.";
+            List<String> uncopied = estimate.consumers().uncopied().stream()
+                    .map(ConsumerInfo::name)
+                    .toList();
+            List<String> dropped = estimate.consumers().dropped();
+            List<String> sentences = new ArrayList<>();
+            if (!uncopied.isEmpty()) {
+                sentences.add("These consumers of the superseded " + superseded
+                        + " were not copied, and will begin again if the live stream accepts them: "
+                        + String.join(", ", uncopied) + ".");
+            }
+            if (!dropped.isEmpty()) {
+                sentences.add("These consumers are only in the superseded " + superseded + ", and will be deleted: "
+                        + String.join(", ", dropped) + ". Create those that you need again.");
+            }
+            return sentences.isEmpty() ? null : String.join(" ", sentences);
         }
 
         /** A silent origin is the reason for the switch, and its report would hide what the copy lacks. */

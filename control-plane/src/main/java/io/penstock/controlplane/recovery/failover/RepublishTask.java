@@ -22,6 +22,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +39,9 @@ class RepublishTask implements DueHandler {
 
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
     private static final Duration LONGEST = Duration.ofHours(24);
+    /** A source that was created again has later messages under the same sequences. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
     private static final int MAX_REASON_CHARS = 300;
 
     private final JetStream jetStream;
@@ -192,7 +196,7 @@ class RepublishTask implements DueHandler {
     /** Whether the side stream needs the message no longer. */
     private boolean publish(RawMessage message, Found live, List<SubjectMapping> mappings, Progress progress) {
         try {
-            if (!SideForm.isMarker(message)) {
+            if (!SideForm.isMarker(message) && !isInSource(message, live)) {
                 sides.store(live.account(), SideForm.republished(message, live), mappings);
             }
             return true;
@@ -203,6 +207,19 @@ class RepublishTask implements DueHandler {
             progress.refuse(message.seq(), refused.getMessage());
             return false;
         }
+    }
+
+    /** The live stream reads such a message by itself, because it went on from an earlier position in that source. */
+    private boolean isInSource(RawMessage message, Found live) {
+        return SideForm.positionInSource(message, live.info())
+                .flatMap(position -> JetStream.ifThere(() -> jetStream.stream(live.account(), position.stream()))
+                        .filter(source -> !source.isSuperseded())
+                        .flatMap(source ->
+                                jetStream.message(live.account(), source.name(), FailbackPlan.at(position.sequence()))))
+                .map(RawMessage::of)
+                .filter(original -> Arrays.equals(original.payload(), message.payload())
+                        && original.time().isBefore(message.time().plus(MAX_CLOCK_SKEW)))
+                .isPresent();
     }
 
     private static Operations.Step failed(String error) {

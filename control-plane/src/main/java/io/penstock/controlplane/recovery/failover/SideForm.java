@@ -18,7 +18,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** How a side stream is named, and how it holds messages and redriven jobs. Pure. */
@@ -34,6 +36,8 @@ final class SideForm {
     private static final String JOB_SUBJECT = "Penstock-Uncopied-Subject";
     private static final String JOB_CONSUMER = "Penstock-Uncopied-Consumer";
     private static final String EXPECTED_STREAM = "Nats-Expected-Stream";
+    private static final String SOURCE = "Nats-Stream-Source";
+    private static final Pattern SOURCE_FORM = Pattern.compile("([^ ]+) ([0-9]{1,18})( .*)?", Pattern.DOTALL);
     private static final String MESSAGE_ID = "Nats-Msg-Id";
 
     /** They were about the first publish. A second one would be refused with them, or would remove newer messages. */
@@ -121,6 +125,21 @@ final class SideForm {
         return message.payload().length == 0 && headers(message.headers()).containsKey("Nats-Marker-Reason");
     }
 
+    record Position(String stream, long sequence) {}
+
+    /** Where a message came from, if that is a stream of the account which the live stream reads too. */
+    static Optional<Position> positionInSource(RawMessage message, StreamInfo live) {
+        List<String> values = headers(message.headers()).getOrDefault(SOURCE, List.of(""));
+        Matcher parts = SOURCE_FORM.matcher(values.getFirst());
+        boolean read = parts.matches()
+                && live.config()
+                        .path("sources")
+                        .valueStream()
+                        .anyMatch(source -> !source.hasNonNull("external")
+                                && source.path("name").asText().equals(parts.group(1)));
+        return read ? Optional.of(new Position(parts.group(1), Long.parseLong(parts.group(2)))) : Optional.empty();
+    }
+
     /**
      * A message of a side stream as it is published to the live one. Its id is the same in every attempt. Throws 422 for a
      * message that the stream would not store as it was.
@@ -130,8 +149,8 @@ final class SideForm {
         boolean job = message.subject().startsWith(SUBJECTS) && headers.containsKey(JOB_SUBJECT);
         String subject = job ? headers.remove(JOB_SUBJECT).getFirst() : message.subject();
         headers.remove(JOB_CONSUMER);
-        if (headers.containsKey("Nats-Stream-Source")) {
-            throw refused("It came from a source, which " + live.name() + " reads too.");
+        if (headers.containsKey(SOURCE)) {
+            throw refused("It came from a source, where it was not found. " + live.name() + " may have read it too.");
         }
         if (!live.takes(subject)) {
             throw refused(live.name() + " does not take its subject.");

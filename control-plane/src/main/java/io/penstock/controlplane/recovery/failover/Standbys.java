@@ -1,9 +1,11 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Reservations;
 import io.penstock.controlplane.clients.broker.StreamInfo;
@@ -66,7 +68,10 @@ class Standbys {
      */
     void requireRoom(String account, StandbyForm form, StreamInfo old, StreamInfo live, long sideMessages) {
         ObjectNode mirror = form.mirrorOf(live);
-        requireRoom(account, CopyRoom.toFailBack(old, live, mirror, consumers(account, live), sideMessages));
+        requireRoom(
+                account,
+                CopyRoom.toFailBack(
+                        old, live, mirror, consumers(account, old, live).toCreate(), sideMessages));
 
         // The broker still has the superseded stream, so it is asked under another name, for the difference only.
         long more = ArchiveSetting.reserved(mirror) - Math.max(0, old.takenBytes());
@@ -93,16 +98,41 @@ class Standbys {
 
     /** How many consumers a standby of the stream copies. */
     long consumers(String account, StreamInfo live) {
-        return durableNames(account, live).size();
+        return durables(account, live).size();
     }
 
-    List<String> durableNames(String account, StreamInfo stream) {
+    ConsumerDifference consumers(String account, StreamInfo old, StreamInfo live) {
+        return ConsumerDifference.of(
+                durables(account, old), durables(account, live), FailoverMetadata.promotedStateAt(live.config()));
+    }
+
+    private List<ConsumerInfo> durables(String account, StreamInfo stream) {
         return stream.consumerCount() == 0
                 ? List.of()
                 : jetStream.consumers(account, stream.name()).stream()
                         .filter(ConsumerInfo::isDurable)
-                        .map(ConsumerInfo::name)
                         .toList();
+    }
+
+    /** Gives the live stream the consumers that it never got, unless it refuses them, as a work queue does for a taken subject. */
+    void createUncopiedConsumers(String account, StreamInfo old, StreamInfo live) {
+        if (FailoverMetadata.promotedStateAt(live.config()).isEmpty()) {
+            return;
+        }
+        for (ConsumerInfo consumer : consumers(account, old, live).uncopied()) {
+            ObjectNode request = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("stream_name", live.name())
+                    .put("action", "create")
+                    .set("config", consumer.config());
+            try {
+                jetStream.ensure(account, "CONSUMER.CREATE." + live.name() + "." + consumer.name(), request);
+            } catch (ProblemException refused) {
+                if (refused.code() == ErrorCode.UNAVAILABLE || !refused.params().containsKey("err_code")) {
+                    throw refused;
+                }
+            }
+        }
     }
 
     private static boolean passesWithDeletion(ProblemException refused, boolean grows) {

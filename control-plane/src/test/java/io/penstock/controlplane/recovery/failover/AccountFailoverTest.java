@@ -378,11 +378,35 @@ class AccountFailoverTest extends TenantWithBroker {
         ok(post("/streams/A/consumers", "name:'late'"));
         ok(patch("/streams/B", "deletion_protection:false"));
         switchUnplanned();
+        broker.config(account, "A_WEST")
+                .withObjectProperty("metadata")
+                .put("penstock.promoted_state_at", "2100-01-01T00:00:00Z");
         ok(patch("/streams/B_WEST", "deletion_protection:true"));
 
         JsonNode plan = ok(post(RETURN + DRY, "")).body();
         assertThat(plan.at("/streams/0/problem").asText()).contains("will be deleted: late.");
         assertThat(plan.at("/streams/1/problem").asText()).startsWith("B_WEST has deletion protection, and B has not");
+    }
+
+    @Test
+    void aReturnKeepsAConsumerThatWasCreatedAfterTheLastCopy() {
+        ok(post("/streams/A/consumers", "name:'late',max_deliver:7"));
+        switchUnplanned();
+        ok(post("/streams/A_WEST/consumers", "name:'new'"));
+        broker.config(account, "A_WEST")
+                .withObjectProperty("metadata")
+                .put("penstock.promoted_state_at", "2020-01-01T00:00:00Z");
+
+        int listed = answers.requests("CONSUMER.LIST.A_WEST").size();
+        assertThat(ok(post(RETURN + DRY, "")).text("streams.0.problem")).endsWith("accepts them: late.");
+        assertThat(answers.requests("CONSUMER.LIST.A_WEST")).hasSize(listed + 1);
+        assertThat(answers.requests("CONSUMER.CREATE.A_WEST.late")).isEmpty();
+
+        succeeds(RETURN, "");
+        assertHas(
+                answers.bodies("CONSUMER.CREATE.A_WEST.late").getFirst(), "config:{durable_name:'late',max_deliver:7}");
+        assertThat(answers.subjects().stream().map(subject -> subject.replaceFirst(".*API.", "")))
+                .containsSubsequence("CONSUMER.CREATE.A_WEST.late", "STREAM.DELETE.A");
     }
 
     @Test

@@ -144,6 +144,21 @@ class RepublishTest extends TenantWithBroker {
     }
 
     @Test
+    void aSourcedMessageLeavesTheSideStreamOnlyIfItsSourceStillHasIt() {
+        store("s.kept", "one", Map.of("Nats-Stream-Source", "UP 1 > > up"));
+        store("s.other", "two", Map.of("Nats-Stream-Source", "UP 1 > > up"));
+        store("s.gone", "one", Map.of("Nats-Stream-Source", "UP 2 > > up"));
+        finishTheFailback();
+        ok(post("/streams", "name:'UP',subjects:['up']"));
+        store("up", "one", Map.of());
+        configure("S", "sources:[{name:'UP'}]");
+        begin();
+
+        assertThat(run().path("error").asText()).contains("stream: 2.", "2 in " + SIDE, "came from a source");
+        assertThat(List.of(info(SIDE).messages(), info("S").messages())).containsExactly(2L, 0L);
+    }
+
+    @Test
     void aSubjectIsNotTransformedTwice() {
         StreamInfo live =
                 new StreamInfo(json("config:{name:'S',subjects:['>'],subject_transform:{src:'a.>',dest:'a.x.>'}}"));
