@@ -361,6 +361,7 @@ class FailbackTest extends TenantWithBroker {
                 bean(SideStreams.class),
                 bean(Standbys.class),
                 bean(StreamDependents.class),
+                bean(StreamFanOut.class),
                 CDI.current().getBeanManager().getEvent().select(StreamOpened.class),
                 bean(Operations.class),
                 bean(DueTasks.class),
