@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
+import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.region.GatewaySnapshot;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,26 @@ class GatewayLinkTest {
         assertThat(messages(far)).containsExactly("MSG x 0 1");
         far.send("PUB x 2\r\n..\r\n" + END);
         assertThat(messages(near)).containsExactly("MSG x 0 2");
+    }
+
+    @Test
+    void interestThatStaysInItsRegionDoesNotHoldUpARemoval() throws Exception {
+        Broker west = regions.add("west");
+        Broker east = regions.add("east", west);
+        regions.awaitAll();
+        String[] old = IntStream.range(0, 80).mapToObj(i -> "old." + i).toArray(String[]::new);
+        RawClient client = regions.client(east, "a", old);
+        var seen = ((LocalAccount) west.accounts().find("A")).graph();
+
+        // After a skipped change, a removal goes last. Only changes that are sent in one round meet in that way.
+        StringBuilder changes = new StringBuilder();
+        for (int i = 0; i < old.length; i++) {
+            changes.append("SUB brief b\r\nUNSUB b\r\nUNSUB %d\r\nSUB $JS.API.X%d x%d\r\n".formatted(i, i, i));
+        }
+        client.exchange(changes.toString());
+        regions.client(east, "a");
+
+        assertThat(old).noneMatch(seen::hasSubscription);
     }
 
     @Test
