@@ -37,6 +37,23 @@ record ConsumerDifference(int live, List<ConsumerInfo> uncopied, List<String> dr
                 || consumer.name().startsWith("JS_SRC_");
     }
 
+    /**
+     * Where an uncopied consumer goes on in the successor; empty if its deliver policy skips nothing. In doubt it repeats.
+     *
+     * @param firstUncopied the sequence behind the promoted state
+     */
+    static Optional<Long> position(ConsumerInfo consumer, long firstUncopied) {
+        long floor = consumer.json().at("/ack_floor/stream_seq").asLong();
+        if (floor > 0) {
+            return Optional.of(Math.min(floor + 1, firstUncopied));
+        }
+        return switch (consumer.config().path("deliver_policy").asText()) {
+            case "new" -> Optional.of(firstUncopied);
+            case "last", "last_per_subject" -> Optional.of(1L);
+            default -> Optional.empty();
+        };
+    }
+
     /** How many consumers failing back adds. An uncopied one is added to both streams. */
     long toCreate() {
         return live + 2L * uncopied.size();

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Publishes the messages of a stream's side streams to it, and removes each once it is acknowledged. It deletes a side stream
@@ -181,7 +182,7 @@ class RepublishTask implements DueHandler {
                 return true;
             }
             RawMessage message = RawMessage.of(next.get());
-            if (publish(message, live, mappings, progress)) {
+            if (publish(task.orgId(), message, live, mappings, progress)) {
                 ObjectNode removal = JsonNodeFactory.instance
                         .objectNode()
                         .put("seq", message.seq())
@@ -194,9 +195,10 @@ class RepublishTask implements DueHandler {
     }
 
     /** Whether the side stream needs the message no longer. */
-    private boolean publish(RawMessage message, Found live, List<SubjectMapping> mappings, Progress progress) {
+    private boolean publish(
+            String org, RawMessage message, Found live, List<SubjectMapping> mappings, Progress progress) {
         try {
-            if (!SideForm.isMarker(message) && !isInSource(message, live)) {
+            if (!SideForm.isMarker(message) && !isInSource(org, message, live)) {
                 sides.store(live.account(), SideForm.republished(message, live), mappings);
             }
             return true;
@@ -209,17 +211,24 @@ class RepublishTask implements DueHandler {
         }
     }
 
-    /** The live stream reads such a message by itself, because it went on from an earlier position in that source. */
-    private boolean isInSource(RawMessage message, Found live) {
-        return SideForm.positionInSource(message, live.info())
-                .flatMap(position -> JetStream.ifThere(() -> jetStream.stream(live.account(), position.stream()))
-                        .filter(source -> !source.isSuperseded())
-                        .flatMap(source ->
-                                jetStream.message(live.account(), source.name(), FailbackPlan.at(position.sequence()))))
+    /** The live stream reads such a message by itself, at the latest when the source's own side stream is published. */
+    private boolean isInSource(String org, RawMessage message, Found live) {
+        Optional<SideForm.Position> position = SideForm.positionInSource(message, live.info());
+        Optional<StreamInfo> source =
+                position.flatMap(at -> JetStream.ifThere(() -> jetStream.stream(live.account(), at.stream())));
+        if (source.isEmpty()) {
+            return false;
+        }
+        ObjectNode query = FailbackPlan.at(position.get().sequence());
+        Predicate<StreamInfo> hasIt = stream -> jetStream
+                .message(live.account(), stream.name(), query)
                 .map(RawMessage::of)
                 .filter(original -> Arrays.equals(original.payload(), message.payload())
                         && original.time().isBefore(message.time().plus(MAX_CLOCK_SKEW)))
                 .isPresent();
+        // A superseded source counts, because failing back keeps what only it has. A side stream keeps the sequences.
+        return hasIt.test(source.get())
+                || sides.of(org, live.account(), source.get()).stream().anyMatch(hasIt);
     }
 
     private static Operations.Step failed(String error) {

@@ -119,19 +119,29 @@ class Standbys {
         if (FailoverMetadata.promotedStateAt(live.config()).isEmpty()) {
             return;
         }
+        long firstUncopied = FailoverMetadata.skipped(live.config())
+                .map(FailoverMetadata.Skipped::first)
+                .orElse(old.lastSeq() + 1);
         for (ConsumerInfo consumer : consumers(account, old, live).uncopied()) {
+            String names = live.name() + "." + consumer.name();
             ObjectNode request = JsonNodeFactory.instance
                     .objectNode()
                     .put("stream_name", live.name())
                     .put("action", "create")
                     .set("config", consumer.config());
             try {
-                jetStream.ensure(account, "CONSUMER.CREATE." + live.name() + "." + consumer.name(), request);
+                jetStream.ensure(account, "CONSUMER.CREATE." + names, request);
             } catch (ProblemException refused) {
                 if (refused.code() == ErrorCode.UNAVAILABLE || !refused.params().containsKey("err_code")) {
                     throw refused;
                 }
+                continue;
             }
+            ConsumerDifference.position(consumer, firstUncopied)
+                    .ifPresent(sequence -> jetStream.ensure(
+                            account,
+                            "CONSUMER.RESET." + names,
+                            request.objectNode().put("seq", sequence)));
         }
     }
 

@@ -390,11 +390,12 @@ class AccountFailoverTest extends TenantWithBroker {
 
     @Test
     void aReturnKeepsAConsumerThatWasCreatedAfterTheLastCopy() {
-        ok(post("/streams/A/consumers", "name:'late',max_deliver:7"));
+        ok(post("/streams/A/consumers", "name:'late',max_deliver:7,deliver_policy:'new'"));
         switchUnplanned();
         ok(post("/streams/A_WEST/consumers", "name:'new'"));
         broker.config(account, "A_WEST")
                 .withObjectProperty("metadata")
+                .put("penstock.skipped_sequences", "3-1000002")
                 .put("penstock.promoted_state_at", "2020-01-01T00:00:00Z");
 
         int listed = answers.requests("CONSUMER.LIST.A_WEST").size();
@@ -407,6 +408,7 @@ class AccountFailoverTest extends TenantWithBroker {
                 answers.bodies("CONSUMER.CREATE.A_WEST.late").getFirst(), "config:{durable_name:'late',max_deliver:7}");
         assertThat(answers.subjects().stream().map(subject -> subject.replaceFirst(".*API.", "")))
                 .containsSubsequence("CONSUMER.CREATE.A_WEST.late", "STREAM.DELETE.A");
+        assertThat(answers.bodies("CONSUMER.RESET.A_WEST.late")).containsExactly(json("seq:3"));
     }
 
     @Test

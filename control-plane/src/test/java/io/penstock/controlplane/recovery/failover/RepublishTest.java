@@ -34,6 +34,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** S has failed back, and left a side stream. The test runs the task itself, with a clock that stands an hour ahead. */
 @QuarkusTest
@@ -143,14 +145,22 @@ class RepublishTest extends TenantWithBroker {
         assertThat(List.of(info(SIDE).messages(), info("S").messages())).containsExactly(4L, 1L);
     }
 
-    @Test
-    void aSourcedMessageLeavesTheSideStreamOnlyIfItsSourceStillHasIt() {
+    @ParameterizedTest
+    @ValueSource(strings = {"serving", "superseded", "failed back"})
+    void aSourcedMessageLeavesTheSideStreamOnlyIfItsSourceStillHasIt(String source) {
         store("s.kept", "one", Map.of("Nats-Stream-Source", "UP 1 > > up"));
         store("s.other", "two", Map.of("Nats-Stream-Source", "UP 1 > > up"));
         store("s.gone", "one", Map.of("Nats-Stream-Source", "UP 2 > > up"));
         finishTheFailback();
-        ok(post("/streams", "name:'UP',subjects:['up']"));
+        String holder = source.equals("failed back") ? "UNCOPIED_UP_20300101000000" : "UP";
+        ok(post("/streams", "name:'" + holder + "',subjects:['up']"));
         store("up", "one", Map.of());
+        if (source.equals("superseded")) {
+            broker.report(account, "UP", "superseded_by:{stream:'UP_WEST'}");
+        } else if (source.equals("failed back")) {
+            broker.config(account, holder).setAll(SideForm.withoutMirror(broker.config(account, holder)));
+            ok(post("/streams", "name:'UP',subjects:['up']"));
+        }
         configure("S", "sources:[{name:'UP'}]");
         begin();
 
