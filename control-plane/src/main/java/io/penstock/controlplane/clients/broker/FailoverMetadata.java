@@ -42,6 +42,7 @@ public final class FailoverMetadata {
             "penstock.copied_redrives",
             "penstock.copied_epochs",
             "penstock.line",
+            "penstock.origin_settings",
             ORIGIN_PROMOTION,
             "penstock.demoted",
             "penstock.superseded",

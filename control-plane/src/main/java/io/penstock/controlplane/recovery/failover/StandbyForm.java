@@ -15,8 +15,16 @@ import java.util.List;
  * @param own a merge patch with the settings that a promotion does not take from the origin
  */
 record StandbyForm(String name, String region, ObjectNode own) {
-    private static final List<String> OWN_FIELDS =
-            List.of("num_replicas", "storage", "compression", "persist_mode", "placement");
+    private static final List<String> OWN_FIELDS = List.of(
+            "num_replicas",
+            "storage",
+            "compression",
+            "persist_mode",
+            "placement",
+            // A promotion can turn a denial on but not off, and a denied purge rules out rollups.
+            "deny_delete",
+            "deny_purge",
+            "allow_rollup_hdrs");
 
     private static final List<String> OWN_KEYS = List.of("penstock.leader_reads", "penstock.long_gap");
 

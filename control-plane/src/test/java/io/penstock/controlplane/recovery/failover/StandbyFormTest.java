@@ -54,6 +54,13 @@ class StandbyFormTest {
     }
 
     @Test
+    void denialsOfTheLiveStreamAreLeftToThePromotion() {
+        String own = "deny_delete:false,deny_purge:false,allow_rollup_hdrs:true";
+        assertThat(comesBack(own, "deny_delete:true,deny_purge:true,allow_rollup_hdrs:false"))
+                .isEqualTo(json("name:'S',mirror:{name:'M'},metadata:{'penstock.failover':'true'}," + own));
+    }
+
+    @Test
     void atomicBatchesOfTheLiveStreamWinOverAsyncWrites() {
         assertThat(comesBack("persist_mode:'async'", "allow_atomic:true").has("persist_mode"))
                 .isFalse();

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.jetstream.state.cut.CutConfig;
+import io.penstock.jetstream.state.cut.OriginSettings;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -17,13 +18,14 @@ public final class Demotion {
     private Demotion() {}
 
     /**
-     * The stream keeps what belongs to its place. It takes the successor's limits, so that it keeps no extra history. What a
+     * The stream keeps what belongs to its place. It takes the successor's limits, unless those have just been restored. What a
      * mirror cannot have comes back from the cut at its next promotion.
      *
      * @param identity the superseded stream's
      */
     public static StreamConfig standby(StreamConfig own, StreamConfig successor, String identity) {
-        return Promotion.noteOrigin(standby(own, successor, successor.name(), identity), successor);
+        StreamConfig model = OriginSettings.forDemotion(own, successor);
+        return Promotion.noteOrigin(standby(own, model, successor.name(), identity), successor);
     }
 
     /** The same for the stream as the catalog has it now, which may have changed since {@code asked} was made. */

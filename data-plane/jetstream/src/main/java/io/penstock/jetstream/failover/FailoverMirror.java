@@ -14,6 +14,7 @@ import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.RedrivenJobs;
 import io.penstock.jetstream.state.cut.CutConfig;
+import io.penstock.jetstream.state.cut.OriginSettings;
 import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.header.Headers;
@@ -272,6 +273,9 @@ public final class FailoverMirror implements MirrorFeed {
     private StreamConfig promotedConfig() {
         StreamConfig config = CutConfig.promoted(
                 machine.config(), state.config(), state.history().messages() > 0);
+        if (stream.group().supports(ClusterFeature.DEMOTION)) {
+            config = OriginSettings.note(machine.config(), state.config(), config);
+        }
         config = PromotionNote.COPIED_EPOCHS.set(config, state.epochs());
         if (!state.term().equals(OriginTerm.NONE)) {
             config = PromotionNote.LINE.set(

@@ -61,7 +61,7 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
                         .collect(Collectors.toMap(MetadataFlag::key, _ -> "true")))
                 .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
                 .build();
-        bare = PromotionNote.copy(config, bare);
+        bare = PromotionNote.ORIGIN_SETTINGS.set(PromotionNote.copy(config, bare), "");
         bare = PromotionNote.COPIED_EPOCHS.set(PromotionNote.COPIED_REDRIVES.set(bare, ""), "");
         if (kind == Kind.STREAM && Supersession.of(config) != null) {
             // It serves only after a promotion, so it keeps neither subjects nor former names from other streams.

@@ -12,6 +12,7 @@ import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.failover.StandbyStatus;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.cut.OriginSettings;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.SkippedSequences;
@@ -213,7 +214,7 @@ final class Handover {
     private void checkUpdate(StandbyStatus status) {
         deadline = pending.waitedNanos() + MAX_WAIT_NANOS;
         fit(
-                status.promoted(),
+                OriginSettings.restore(status.promoted()),
                 fitted -> check(fitted, refusal -> {
                     if (refusal != null) {
                         throw new JsException(refusal);
@@ -282,7 +283,8 @@ final class Handover {
         originEnd = lastSequence(info);
         if (mayBeDecided) {
             cut(status -> promote(
-                    PromotionNote.FINAL_SEQUENCE.set(status.promoted(), Long.toString(status.lastSequence())),
+                    PromotionNote.FINAL_SEQUENCE.set(
+                            OriginSettings.restore(status.promoted()), Long.toString(status.lastSequence())),
                     SkippedSequences.NONE,
                     null));
         } else {

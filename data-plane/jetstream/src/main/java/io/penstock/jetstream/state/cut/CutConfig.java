@@ -24,7 +24,7 @@ public final class CutConfig {
                 || longer(own.maxMsgsPerSubject(), origin.maxMsgsPerSubject()) != origin.maxMsgsPerSubject();
     }
 
-    private static StreamConfig withLongerLimits(StreamConfig own, StreamConfig origin) {
+    static StreamConfig withLongerLimits(StreamConfig own, StreamConfig origin) {
         return origin.toBuilder()
                 .maxAge(longer(own.maxAge(), origin.maxAge()))
                 .maxMsgs(longer(own.maxMsgs(), origin.maxMsgs()))

@@ -18,6 +18,8 @@ public enum PromotionNote {
     KEPT_MESSAGES("penstock.kept_messages"),
     /** The limits that were raised for them, with spaces between them. */
     RAISED_LIMITS("penstock.raised_limits"),
+    /** The origin's settings that the standby's own replaced; see {@code OriginSettings}. */
+    ORIGIN_SETTINGS("penstock.origin_settings"),
     /** Which redriven jobs the promoted cut had; see {@code RedrivenJobs}. */
     COPIED_REDRIVES("penstock.copied_redrives"),
     /** The epochs of the promoted cut; see {@code Epochs}. */
