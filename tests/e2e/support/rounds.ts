@@ -11,6 +11,7 @@ interface Operation {
   id: string;
   state: string;
   error: string | null;
+  updated_at: string;
   steps: { name: string; state: string; error: string | null }[];
 }
 

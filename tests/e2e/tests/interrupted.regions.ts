@@ -1,7 +1,6 @@
-import { killService } from '../support/billing.ts';
 import { nodesMayLog } from '../support/faults.ts';
 import { BusyAccount, onStack } from '../support/rounds.ts';
-import { up } from '../support/stack.ts';
+import { status, up } from '../support/stack.ts';
 import { apiTenant, expect, test } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -27,11 +26,14 @@ test.afterAll(async () => {
 
 test('a switch goes on after the control plane was killed', async () => {
   await onStack('region', 'kill', 'east');
+  const controlPlane = status().services.find(({ name }) => name === 'control-plane');
   const operation = await account.begin('switch');
-  killService('control-plane');
+  process.kill(controlPlane?.pid ?? NaN, 'SIGKILL');
+  const killed = Date.now();
   await onStack('up');
 
   await account.expectSuccess(operation);
+  expect(Date.parse((await account.operation(operation)).updated_at)).toBeGreaterThan(killed);
   await account.untilMissing();
   expect(await regions()).toEqual(['west']);
   await account.untilAllWork();
@@ -41,7 +43,7 @@ test('a mirrored switched account survives the loss of the region that serves it
   await account.act('mirror', { region: 'west' });
   await onStack('region', 'kill', 'west');
 
-  await account.act('switch');
+  await account.act('switch', { region: 'east' });
   await account.untilAllWork();
   await onStack('region', 'start', 'west');
   await account.untilMissing();

@@ -137,7 +137,7 @@ class FailbackTask implements DueHandler {
         String[] ref = task.ref().split(" ", 2);
         FailbackPlan plan = FailbackPlan.decode(ref[1]);
         FailbackProgress progress = FailbackProgress.decode(ref[1]);
-        Operations.View operation = tenancy.runAs(task.orgId(), scope -> operations.get(scope, ref[0]));
+        Operations.View operation = operation(task);
         if (!operation.state().equals("waiting")) {
             return;
         }
@@ -165,6 +165,11 @@ class FailbackTask implements DueHandler {
             }
             return null;
         });
+    }
+
+    private Operations.View operation(DueTasks.Task task) {
+        String id = task.ref().split(" ", 2)[0];
+        return tenancy.runAs(task.orgId(), scope -> operations.get(scope, id));
     }
 
     private static Duration pause(Step step, Operations.Step outcome, FailbackProgress progress) {
@@ -283,6 +288,10 @@ class FailbackTask implements DueHandler {
             ObjectNode planned = JsonNodeFactory.instance.objectNode().put("planned", true);
             var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
             mirror = fanOut.handOver(task.orgId(), () -> {
+                // An unplanned switch may have ended the failback while it waited for its turn.
+                if (!operation(task).state().equals("waiting")) {
+                    throw ProblemException.of(ErrorCode.UNAVAILABLE, "The operation has ended.");
+                }
                 progress.countPromotion();
                 return new StreamInfo(StreamOpened.aroundPromotion(
                         opened,

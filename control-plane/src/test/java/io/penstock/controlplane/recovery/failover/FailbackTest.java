@@ -3,6 +3,7 @@ package io.penstock.controlplane.recovery.failover;
 import static io.penstock.controlplane.clients.broker.TestingAnswers.error;
 import static io.penstock.controlplane.testing.SampleOf.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -154,6 +155,20 @@ class FailbackTest extends TenantWithBroker {
         assertThat(answers.subjects().stream().filter(subject -> subject.matches(".*STREAM\\.(DELETE|CREATE)\\..*")))
                 .as("the two of the set-up")
                 .containsExactly("$JS.API.STREAM.CREATE.M", "$JS.API.STREAM.CREATE.S");
+    }
+
+    @Test
+    void aFailbackThatIsEndedBeforeItsTurnPromotesNothing() {
+        replaceS();
+        broker.report(account, "S", CURRENT);
+        answers.on("STREAM.CHECK_PROMOTE.S", _ -> {
+            assertThatCode(() -> force("update operation set state = 'failed' where"))
+                    .doesNotThrowAnyException();
+            return "config:{}";
+        });
+
+        assertStep("succeeded succeeded waiting queued");
+        assertThat(answers.requests("STREAM.PROMOTE.S")).isEmpty();
     }
 
     @Test
