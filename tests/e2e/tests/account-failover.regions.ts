@@ -58,6 +58,13 @@ test('the console mirrors an account, switches it while its home is down, and re
   await press('Return to east');
   await expect(page.getByText('Returning has finished')).toBeVisible();
   await expect(row).toContainText('Ready');
+
+  await page.getByRole('button', { name: /More actions/ }).click();
+  await page.getByRole('menuitem', { name: 'Stop mirroring' }).click();
+  await press('Stop mirroring');
+  await expect
+    .poll(() => who.call('GET', `${account}/failover`))
+    .toMatchObject({ standby_region: null, streams: [{ state: 'protected' }] });
   await who.context.close();
 });
 
