@@ -7,7 +7,7 @@ const SEARCH = encodeURIComponent('json.total > 300 && subject == "orders.eu.pai
 
 /** Each picture is taken once its page shows the text. */
 const PICTURES = [
-  { name: 'advisor', path: '/advisor', text: 'A failing message is retried for ever' },
+  { name: 'advisor', path: '/advisor', text: 'Messages keep coming back' },
   { name: 'overview', path: '', text: /\d min behind/ },
   { name: 'search', path: `/streams/ORDERS?cel=true&q=${SEARCH}`, text: /"product"/ },
 ];

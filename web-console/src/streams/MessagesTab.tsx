@@ -7,7 +7,7 @@ import type { Stream } from '../api/types';
 import { useQuery } from '../api/use-query';
 import { useTail } from '../api/use-tail';
 import { useDenied } from '../frame/permissions';
-import { count } from '../lib/format';
+import { count, plural } from '../lib/format';
 import { natsCommand } from '../lib/shell';
 import { exampleSubject } from '../lib/subject';
 import type { StreamSearch } from '../messages/search';
@@ -231,7 +231,7 @@ function NothingMatches({ stream, search, go }: PartProps) {
   ].flatMap(({ value, ...filter }) => (value ? [{ ...filter, value }] : []));
   return (
     <NoMatch title="No message matches" filters={filters} onClear={() => go({ ...fromLatest, subject: undefined, q: undefined })}>
-      {count(stream.state.messages)} messages are kept, {count(stream.state.first_seq)} to {count(stream.state.last_seq)}.
+      It keeps {plural(stream.state.messages, 'message')}, {count(stream.state.first_seq)} to {count(stream.state.last_seq)}.
     </NoMatch>
   );
 }
