@@ -101,7 +101,7 @@ class AccountPlanner {
         String region = Optional.ofNullable(asked.region())
                 .map(name -> name.strip().toLowerCase(Locale.ROOT))
                 .or(() -> regions.standby(row))
-                .orElseThrow(() -> invalidRegion("a region is needed, because the account is not mirrored"));
+                .orElseThrow(() -> invalidRegion("a region is needed, because mirroring is turned off for the account"));
         if (!open.contains(region)) {
             throw invalidRegion(
                     "the account is open in " + String.join(", ", open) + " only; add a region to its regions first");
@@ -120,9 +120,19 @@ class AccountPlanner {
         List<String> needed = streams.missingRegions().stream()
                 .filter(region -> job.action() != AccountJob.Action.SWITCH || region.equals(job.region()))
                 .toList();
-        if (!needed.isEmpty()) {
-            throw RegionHealth.away(needed, "Try again when it is back.");
+        if (needed.isEmpty()) {
+            return;
         }
+        Optional<String> refuge = streams.lines().stream()
+                .filter(line -> job.action() == AccountJob.Action.SWITCH
+                        && line.live().isEmpty())
+                .flatMap(line -> line.standbyIn(region -> !needed.contains(region)).stream())
+                .map(StreamLine::regionOf)
+                .findFirst();
+        throw RegionHealth.away(
+                needed,
+                refuge.map(region -> "To go on in " + region + ", switch with " + region + " as the region.")
+                        .orElse("Try again when it is back."));
     }
 
     private static Move next(AccountJob job, AccountSurveys.Survey survey, StreamLine line) {

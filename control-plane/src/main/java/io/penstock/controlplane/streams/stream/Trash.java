@@ -120,7 +120,7 @@ public class Trash implements DueHandler {
             return true;
         }
         // Earlier releases set no flag.
-        return info.isMirror() || info.isSealed()
+        return (info.isMirror() || info.isSealed())
                 ? MetadataFlag.DELETION_PROTECTION.isSet(info.config())
                 : info.subjects().equals(List.of(CLOSED_PREFIX + info.name()));
     }

@@ -224,6 +224,28 @@ class AccountFailoverTest extends TenantWithBroker {
     }
 
     @Test
+    void aStreamFailsAfterTwoMinutesWithoutProgressHoweverOldTheActionIs() throws SQLException {
+        succeeds(MIRROR, WEST);
+        answers.fail("STREAM.PROMOTE.A_WEST", ErrorCode.UNAVAILABLE);
+        Answer begun = ok(post(SWITCH, "planned:true"));
+        awaitSteps(begun, "waiting", "succeeded");
+
+        long earlier = System.currentTimeMillis() - Duration.ofMinutes(10).toMillis();
+        force("update operation set request = jsonb_set(request::jsonb, '{calledAtMillis}', '" + earlier
+                + "') where state = 'waiting' and");
+        // A run asks four times, and one run may be under way.
+        int twoRunsLater = answers.requests("STREAM.PROMOTE.A_WEST").size() + 8;
+        JsonNode later = await(
+                begun,
+                operation -> !operation.path("state").asText().equals("waiting")
+                        || answers.requests("STREAM.PROMOTE.A_WEST").size() > twoRunsLater);
+        assertHas(later, "state:'waiting'");
+
+        force("update operation set updated_at = now() - interval '3 minutes' where state = 'waiting' and");
+        assertHas(ended(begun), "state:'failed'");
+    }
+
+    @Test
     void receiversSwitchAndReturnBeforeTheirSenders() {
         create("name:'Y'");
         create("name:'Z',sources:[{name:'Y'}]");
@@ -333,6 +355,7 @@ class AccountFailoverTest extends TenantWithBroker {
 
         regions.lose("west");
         assertThat(states()).containsExactly("A unreachable", "B unreachable");
+        assertThat(post(SWITCH, "").text("detail")).endsWith("switch with default as the region.");
         succeeds(SWITCH, "region:'default'");
         assertThat(status().path("streams").findValuesAsText("live_stream")).containsExactly("A", "B");
 
