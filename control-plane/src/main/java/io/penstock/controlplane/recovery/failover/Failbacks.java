@@ -238,11 +238,11 @@ class Failbacks {
             standbys.requireRoom(account, home, old, live, uncopied.messages());
         }
         String side = uncopied.isNothing() ? "" : SideForm.name(old.name(), clock.instant());
-        if (!side.isEmpty()) {
-            setup.createUnchecked(org, account, SideForm.config(side, old, live, uncopied), dryRun);
-        }
         if (!inPlace && !dryRun) {
             standbys.createUncopiedConsumers(account, old, live);
+        }
+        if (!side.isEmpty()) {
+            setup.createUnchecked(org, account, SideForm.config(side, old, live, uncopied), dryRun);
         }
         FailbackPlan plan = new FailbackPlan(
                 home,

@@ -122,7 +122,13 @@ class Standbys {
         long firstUncopied = FailoverMetadata.skipped(live.config())
                 .map(FailoverMetadata.Skipped::first)
                 .orElse(old.lastSeq() + 1);
-        for (ConsumerInfo consumer : consumers(account, old, live).uncopied()) {
+        // A consumer without deliveries may be from an attempt that ended before its reset.
+        List<ConsumerInfo> working = durables(account, live).stream()
+                .filter(one -> one.json().at("/delivered/consumer_seq").asLong() > 0)
+                .toList();
+        ConsumerDifference difference =
+                ConsumerDifference.of(durables(account, old), working, FailoverMetadata.promotedStateAt(live.config()));
+        for (ConsumerInfo consumer : difference.uncopied()) {
             String names = live.name() + "." + consumer.name();
             ObjectNode request = JsonNodeFactory.instance
                     .objectNode()

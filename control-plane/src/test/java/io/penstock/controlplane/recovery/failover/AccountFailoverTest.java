@@ -426,12 +426,13 @@ class AccountFailoverTest extends TenantWithBroker {
         assertThat(answers.requests("CONSUMER.LIST.A_WEST")).hasSize(listed + 1);
         assertThat(answers.requests("CONSUMER.CREATE.A_WEST.late")).isEmpty();
 
+        answers.on("CONSUMER.RESET.A_WEST.late", error(409, 10003, "not now"), "reset_seq:3");
         succeeds(RETURN, "");
         assertHas(
                 answers.bodies("CONSUMER.CREATE.A_WEST.late").getFirst(), "config:{durable_name:'late',max_deliver:7}");
         assertThat(answers.subjects().stream().map(subject -> subject.replaceFirst(".*API.", "")))
                 .containsSubsequence("CONSUMER.CREATE.A_WEST.late", "STREAM.DELETE.A");
-        assertThat(answers.bodies("CONSUMER.RESET.A_WEST.late")).containsExactly(json("seq:3"));
+        assertThat(answers.bodies("CONSUMER.RESET.A_WEST.late")).containsExactly(json("seq:3"), json("seq:3"));
     }
 
     @Test
