@@ -101,7 +101,8 @@ class AccountPlanner {
         String region = Optional.ofNullable(asked.region())
                 .map(name -> name.strip().toLowerCase(Locale.ROOT))
                 .or(() -> regions.standby(row))
-                .orElseThrow(() -> invalidRegion("a region is needed, because mirroring is turned off for the account"));
+                .orElseThrow(
+                        () -> invalidRegion("a region is needed, because mirroring is turned off for the account"));
         if (!open.contains(region)) {
             throw invalidRegion(
                     "the account is open in " + String.join(", ", open) + " only; add a region to its regions first");
@@ -124,8 +125,8 @@ class AccountPlanner {
             return;
         }
         Optional<String> refuge = streams.lines().stream()
-                .filter(line -> job.action() == AccountJob.Action.SWITCH
-                        && line.live().isEmpty())
+                .filter(line ->
+                        job.action() == AccountJob.Action.SWITCH && line.live().isEmpty())
                 .flatMap(line -> line.standbyIn(region -> !needed.contains(region)).stream())
                 .map(StreamLine::regionOf)
                 .findFirst();
