@@ -107,6 +107,16 @@ class OriginSettingsTest extends TestingFailover {
     }
 
     @Test
+    void aStreamThatDiscardsNewMessagesLosesNoneToItsEarlierLimits() {
+        mirrored("S", SHORT + ",'discard':'new'");
+        switchOver("S", "M");
+        publish(east, 1, 5);
+        settle();
+        switchOver("M", "S");
+        assertThat(payloads(westRegion, "S")).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
     void withoutAHandOverNoLimitRemovesTheLastCopyOfAMessage() {
         mirrored("S", SHORT);
         switchOver("S", "M");

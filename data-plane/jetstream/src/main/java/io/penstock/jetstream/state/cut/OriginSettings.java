@@ -112,7 +112,10 @@ public final class OriginSettings {
                 case "deny_purge" -> own.denyPurge();
                 case "republish" -> own.republish() != null;
                 // The standby of a queue would not keep what shorter limits remove.
-                default -> LIMITS.contains(name) && !CutConfig.allowsHistory(cut);
+                case "max_age" -> !CutConfig.allowsHistory(cut);
+                // A stream that discards new messages must not remove any to make room.
+                default ->
+                    LIMITS.contains(name) && (!CutConfig.allowsHistory(cut) || cut.discard() == DiscardPolicy.NEW);
             };
             if (unchanged && !stays && !promoted.sealed()) {
                 found.set(name, noted.get(name));
