@@ -56,8 +56,8 @@ func recordedAPI(t *testing.T, release string) *httptest.Server {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer, ok := answers[r.Method+" "+strings.ReplaceAll(r.URL.EscapedPath(), "%2A", "*")]
 		if !ok {
-			// Released providers did not check a device's password. Without this list, the plan only warns.
-			if !strings.HasSuffix(r.URL.Path, "/issuances") {
+			// Released providers did not check a device's password or a mirror's status. The plan needs them only for warnings.
+			if !strings.HasSuffix(r.URL.Path, "/issuances") && !strings.HasSuffix(r.URL.Path, "/status") {
 				t.Errorf("%s %s is not recorded", r.Method, r.URL)
 			}
 			w.WriteHeader(http.StatusBadRequest)
