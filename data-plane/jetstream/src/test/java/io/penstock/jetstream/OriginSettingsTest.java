@@ -108,8 +108,11 @@ class OriginSettingsTest extends TestingFailover {
 
     @Test
     void aStreamThatDiscardsNewMessagesLosesNoneToItsEarlierLimits() {
-        mirrored("S", SHORT + ",'discard':'new'");
+        mirrored("S", SHORT);
         switchOver("S", "M");
+        ObjectNode live = (ObjectNode) east.info("M").get("config");
+        live.put("discard", "new").remove("metadata");
+        east.ok("STREAM.UPDATE.M", live.toString());
         publish(east, 1, 5);
         settle();
         switchOver("M", "S");
