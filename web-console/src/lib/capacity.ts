@@ -1,6 +1,6 @@
 import type { Account } from '../api/types';
 import { jetStream } from './account-words';
-import { bytes, bytesOf, share } from './format';
+import { bytesBeside, bytesOf, share } from './format';
 
 /** From here the advisor reports a limit. */
 export const NEAR_LIMIT_PERCENT = 90;
@@ -37,8 +37,8 @@ export function levelOf({ used, reserved, limit }: Room): { percent: number; res
 }
 
 /** "654 B used, 8.38 GiB reserved". */
-export function takenWords({ used, reserved }: Room): string {
-  return `${bytes(used)} used${reserved ? `, ${bytes(reserved)} reserved` : ''}`;
+export function takenWords({ used, reserved, limit }: Room): string {
+  return `${bytesBeside(used, limit)} used${reserved ? `, ${bytesBeside(reserved, limit)} reserved` : ''}`;
 }
 
 /** "1.61 GiB of 10 GiB left". */

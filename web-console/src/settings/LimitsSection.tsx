@@ -8,7 +8,7 @@ import { useRefresh } from '../api/queries';
 import type { Account, DryRun } from '../api/types';
 import { poolHelp } from '../billing/model/limits';
 import { levelOf, NEAR_LIMIT_PERCENT } from '../lib/capacity';
-import { bytes, count } from '../lib/format';
+import { bytes, bytesBeside, count } from '../lib/format';
 import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, roomUnder, toLimitForm } from './limits-model';
 import { useCall } from '../lib/use-call';
 import { useDebounced } from '../lib/use-debounced';
@@ -62,10 +62,10 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
               <tr key={row.field}>
                 <td>
                   <span className="wrap-words">{row.name}</span>
-                  {room?.reserved ? <div className="only-phone tiny ink3">{bytes(room.reserved)} reserved</div> : null}
+                  {room?.reserved ? <div className="only-phone tiny ink3">{bytesBeside(room.reserved, most)} reserved</div> : null}
                 </td>
                 <td className={room?.used ? 'num' : 'num ink3'}>{room ? show(room.used, row.size) : <Exact value="–" exact={account.usage ? 'the broker does not count it for an account' : 'the broker or a region is unreachable'} />}</td>
-                <td className="num from-desk">{room?.reserved ? <Exact value={bytes(room.reserved)} exact="set aside by the maximum sizes of streams and buckets, and not yet used" /> : null}</td>
+                <td className="num from-desk">{room?.reserved ? <Exact value={bytesBeside(room.reserved, most)} exact="set aside by the maximum sizes of streams and buckets, and not yet used" /> : null}</td>
                 <td className="num">{room && room.left !== null ? show(room.left, row.size) : null}</td>
                 <td className={most < 0 ? 'num ink3' : 'num'}>{show(most, row.size)}</td>
                 <td className="from-desk">{level ? <LevelTube thin {...level} tone={level.percent >= NEAR_LIMIT_PERCENT ? 'watch' : 'water'} /> : null}</td>
