@@ -25,7 +25,10 @@ test('up --demo prints a login and credentials that work, and resumes the same t
   await expect.poll(() => stored('PARCELS')).toBeGreaterThan(0);
   const invalid = await nats(addresses().client, demo.creds, 'request', 'orders.eu.paid', '{}');
   expect(invalid.output).toContain('schema violation');
-  await page.goto(`${await openDemo(page, demo)}/streams`);
+  const account = await openDemo(page, demo);
+  await page.goto(`${account}/streams/ORDERS/consumers/invoicing`);
+  await expect(page.getByText('Client shop takes messages and has never acknowledged one.')).toBeVisible();
+  await page.goto(`${account}/streams`);
   await expect(page.getByRole('link', { name: 'PAYMENTS', exact: true })).toBeVisible();
 
   await stopTraffic();

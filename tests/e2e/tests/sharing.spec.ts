@@ -49,6 +49,22 @@ test('share a subject with a second tenant: it arrives there and nowhere else', 
   await expect(none.getByText('Nothing is offered to this account')).toBeVisible();
 });
 
+test('share a subject with an account of the organisation in one step', async ({ stranger: who }) => {
+  const { project_id: project } = await who.call<{ project_id: string }>('GET', `/accounts/${who.account}`);
+  const { id } = await who.call<{ id: string }>('POST', `/projects/${project}/accounts`, { name: 'analytics' });
+  const page = await who.goto('/sharing');
+  await page.getByRole('button', { name: 'Create export' }).first().click();
+  const form = page.getByRole('dialog');
+  await form.getByLabel('Name').fill('clicks');
+  await form.getByRole('textbox', { name: 'Subject', exact: true }).fill('clicks.>');
+  await form.getByLabel('Share it with an account now').check();
+  await form.getByRole('button', { name: 'Create export' }).click();
+  await expect(page.getByText('Export clicks created and imported in analytics.')).toBeVisible();
+  await page.goto(page.url().replace(who.account, id) + '?tab=imports');
+  await expect(page.getByRole('row', { name: /clicks/ })).toContainText('works');
+  await page.goto('about:blank');
+});
+
 test('a share that is revoked stops the import', async ({ owner, guest }) => {
   const { public_key: guestKey } = await guest.call<{ public_key: string }>('GET', `/accounts/${guest.account}`);
   const page = await owner.goto('/sharing');
