@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,29 @@ class ManyPromotionsTest extends TestingFailover {
         all("PROMOTE.S", PLANNED, 2 * SECOND);
         all("DEMOTE.M", "", 2 * SECOND);
         assertFirstAndLastServe();
+    }
+
+    @Test
+    void anOriginWithASlowLogRecordsItsDecisionAndItsSupersessionOnce() {
+        queues(1);
+        List<Message> updates = west.subscribe("$JS.EVENT.ADVISORY.STREAM.UPDATED.S0");
+        var decision = regions.gateways
+                .client("west", "SYS")
+                .subscribe("$JS.REGION.HAND_OVER.west", _ -> westRegion.log.hold());
+        List<Message> replies = east.send("$JS.API.STREAM.PROMOTE.M0", PLANNED);
+        regions.run(SECOND);
+        decision.close();
+        westRegion.log.release();
+        for (int i = 0; i < 1_000 && replies.isEmpty(); i++) {
+            regions.run(SECOND / 1_000);
+        }
+        westRegion.log.hold();
+        regions.run(5 * SECOND);
+        westRegion.log.release();
+        settle();
+
+        assertThat(description(TestingSimNode.json(replies.getFirst()))).isEmpty();
+        assertThat(updates).hasSize(2);
     }
 
     @ParameterizedTest

@@ -96,6 +96,21 @@ class MissedPromotionsTest extends TestingFailover {
     }
 
     @Test
+    void anOriginThatItsNodeLoadsAfterReadingTheOtherRegionsWaitsToo() {
+        promoteTwice();
+        deleteWhileWestIsRetired();
+        regions.gateways.heal();
+        westRegion.start(2 * SECOND);
+        westRegion.log.hold();
+        regions.run(2 * SECOND);
+        assertThat(pull(west, "S.c", 9)).isEmpty();
+        assertOriginDoesNotServeFor(2_000);
+        westRegion.log.release();
+        assertOriginDoesNotServeFor(3_000);
+        assertSupersededBy("N");
+    }
+
+    @Test
     void theLatestSuccessorIsNotDeletedBeforeTheFirstOriginHasHeardOfIt() {
         promoteTwice();
         assertThat(east.manage("STREAM.DELETE.M", "").has("error")).isFalse();

@@ -106,6 +106,11 @@ final class TestingRegions {
         }
 
         void start() {
+            start(0);
+        }
+
+        /** @param replayNanos how much later than its gateways the node has its streams */
+        void start(long replayNanos) {
             JetStreamOptions options = JetStreamOptions.builder(Path.of("/js"), name + "1")
                     .region(name)
                     .meteringAccount("M")
@@ -124,7 +129,11 @@ final class TestingRegions {
                     return room;
                 }
             });
-            group.start();
+            if (replayNanos == 0) {
+                group.start();
+            } else {
+                var _ = loop.schedule(replayNanos, () -> hosts.all().getFirst().execute(group::start));
+            }
             loop.runAll();
             RegionSettings settings = new RegionSettings(this, gateways.client(name, "SYS"), this::connect);
             node = new RegionNode(hosts, new StandaloneStreams(hosts), settings, disk, options.storeDirectory());

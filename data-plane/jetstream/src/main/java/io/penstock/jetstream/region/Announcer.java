@@ -89,6 +89,7 @@ final class Announcer implements OwnStreams.Watcher {
     /** The streams that have a {@link Successor} and have not seen it promoted. */
     private final Set<Change.Key> handedOver = new LinkedHashSet<>();
 
+    private Consumer<Change.Key> changeListener = _ -> {};
     private long claimed;
     private boolean headDue;
     private boolean measuring;
@@ -120,6 +121,11 @@ final class Announcer implements OwnStreams.Watcher {
         });
     }
 
+    /** The listener hears of each new version of a stream of this region. */
+    void onChange(Consumer<Change.Key> listener) {
+        changeListener = listener;
+    }
+
     void stop() {
         stopped = true;
     }
@@ -148,6 +154,7 @@ final class Announcer implements OwnStreams.Watcher {
         }
         Change change = new Change(Change.Kind.STREAM, account, stream, config, null);
         put(change);
+        changeListener.accept(change.key());
         if (config != null && Successor.of(config) != null && Supersession.of(config) == null) {
             handedOver.add(change.key());
         } else {

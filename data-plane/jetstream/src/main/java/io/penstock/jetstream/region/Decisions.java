@@ -1,5 +1,6 @@
 package io.penstock.jetstream.region;
 
+import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.RemoteStream;
@@ -17,8 +18,10 @@ import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -41,6 +44,9 @@ final class Decisions {
     /** The origins whose standby this node is promoting by itself. */
     private final Set<Change.Key> resuming = new HashSet<>();
 
+    /** The streams that have an update from this class in the catalog's queue. The timer is for a dropped update. */
+    private final Map<Change.Key, GroupLoop.Timer> updating = new HashMap<>();
+
     private boolean recording;
 
     Decisions(
@@ -61,6 +67,7 @@ final class Decisions {
     void start() {
         rpc.serve(HAND_OVER, HandOver.class, (request, _) -> decide(request));
         others.onPromotion(this::recordPromotions);
+        announcer.onChange(this::updateEnded);
     }
 
     /** Asks an origin to decide for a standby of this region. The origin's info shows the outcome. */
@@ -93,7 +100,13 @@ final class Decisions {
         update(account, Successor.set(origin, successor), Successor.REPLY);
     }
 
+    /** Every caller asks again until it sees the outcome. Copies would fill the account's queue faster than it drains. */
     private void update(HostedAccount account, StreamConfig origin, String reply) {
+        Change.Key key = keyOf(account, origin);
+        if (updating.containsKey(key)) {
+            return;
+        }
+        updating.put(key, control.loop().schedule(REQUEST_NANOS, () -> updating.remove(key)));
         ApiCall update = new ApiCall(
                 account,
                 "$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(origin.name()),
@@ -102,11 +115,24 @@ final class Decisions {
                 JetStreamJson.write(origin),
                 null,
                 control.loop().steady());
-        account.requests().answer(update.checked(null));
+        account.requests().answer(update.checked(() -> control.execute(() -> updateEnded(key))));
+    }
+
+    private void updateEnded(Change.Key stream) {
+        GroupLoop.Timer expiry = updating.remove(stream);
+        if (expiry != null) {
+            expiry.cancel();
+        }
+    }
+
+    private static Change.Key keyOf(HostedAccount account, StreamConfig stream) {
+        return new Change.Key(Change.Kind.STREAM, account.name(), stream.name());
     }
 
     /** Withdraws a decision at its owner's request, when the standby's region was lost before the promotion was heard of. */
     void takeBack(HostedAccount account, StreamConfig origin) {
+        // The owner asks only once, so an earlier update must not hold this one back.
+        updateEnded(keyOf(account, origin));
         write(account, origin, null);
     }
 

@@ -48,6 +48,7 @@ final class Handover {
     private static final long MAX_SILENCE_NANOS = 4_250_000_000L;
 
     private static final long POLL_NANOS = 20_000_000L;
+    private static final long MAX_POLL_NANOS = 200_000_000L;
     /** Added to a silence, for differing clocks and for the time until the origin hears of the promotion. */
     private static final long MARGIN_SECONDS = 5;
 
@@ -137,7 +138,7 @@ final class Handover {
     private void awaitStop() {
         originInfo(info -> {
             if (!info.has("superseded_by")) {
-                pending.later(POLL_NANOS, this::awaitStop);
+                poll(this::awaitStop);
                 return;
             }
             originEnd = lastSequence(info);
@@ -190,7 +191,7 @@ final class Handover {
                 obstacle = faultOf(status);
                 deadline = status.stopped() ? 0 : deadline;
             }
-            pending.later(POLL_NANOS, () -> tryCut(next));
+            poll(() -> tryCut(next));
         });
     }
 
@@ -261,15 +262,13 @@ final class Handover {
 
     private void awaitDecision() {
         decisions.request(pending.account(), origin, mirror.name());
-        pending.later(
-                POLL_NANOS,
-                () -> originInfo(info -> {
-                    if (isDecided(info)) {
-                        afterDecision(info);
-                    } else {
-                        awaitDecision();
-                    }
-                }));
+        poll(() -> originInfo(info -> {
+            if (isDecided(info)) {
+                afterDecision(info);
+            } else {
+                awaitDecision();
+            }
+        }));
     }
 
     private static boolean isDecided(ObjectNode info) {
@@ -310,7 +309,7 @@ final class Handover {
     private void awaitCopy() {
         info(region, mirror.name(), Math.max(POLL_NANOS, left()), info -> {
             if (info != null && lastSequence(info) < originEnd && left() > 0) {
-                pending.later(POLL_NANOS, this::awaitCopy);
+                poll(this::awaitCopy);
             } else if (StreamRole.of(mirror).isStandby()) {
                 askStandby(pending, mirror, FailoverService.copyNow(), MAX_WAIT_NANOS, _ -> promoteAsItIs());
             } else {
@@ -454,6 +453,11 @@ final class Handover {
     }
 
     // --- asking -----------------------------------------------------------------------------------------------------
+
+    /** A slow promotion asks less often, so that it does not add to the load which slows it. */
+    private void poll(Runnable again) {
+        pending.later(Math.clamp(pending.waitedNanos() / 10, POLL_NANOS, MAX_POLL_NANOS), again);
+    }
 
     private long left() {
         return deadline - pending.waitedNanos();

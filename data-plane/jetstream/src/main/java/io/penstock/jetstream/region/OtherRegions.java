@@ -53,6 +53,9 @@ final class OtherRegions implements Follower.Listener {
 
     private boolean reviewDue;
 
+    /** Whether this node's own catalog has been current since the start. Until then it may lack an origin. */
+    private boolean catalogLoaded;
+
     OtherRegions(GroupHosts hosts, OwnStreams own, RegionView view, RegionRpc rpc, RegionFile file) {
         this.hosts = hosts;
         this.control = hosts.control();
@@ -91,7 +94,11 @@ final class OtherRegions implements Follower.Listener {
         return followers.computeIfAbsent(
                 region,
                 _ -> new Follower(
-                        region, new RegionCopy(region, hosts, own, this::failoverChanged), rpc, control.loop(), this));
+                        region,
+                        new RegionCopy(region, hosts, own, () -> catalogLoaded, this::failoverChanged),
+                        rpc,
+                        control.loop(),
+                        this));
     }
 
     /** A standby that this node has not heard of lately may have been promoted, and replaced from any other region. */
@@ -120,6 +127,7 @@ final class OtherRegions implements Follower.Listener {
                     .forEach(name -> replaced.add(List.of(missed.account(), name)));
         }
         waiting.end(wait -> isOver(wait)
+                && (catalogLoaded || own.get(wait.account(), wait.standby().origin()) != null)
                 && !replaced.contains(List.of(wait.account(), wait.standby().origin())));
     }
 
@@ -175,6 +183,9 @@ final class OtherRegions implements Follower.Listener {
         long now = control.loop().steady();
         checkPause(now);
         hosts.accounts().regionClock().tick(now);
+        if (!catalogLoaded) {
+            hosts.catalog().catchUp(current -> catalogLoaded |= current);
+        }
         if (discoveryTicks == 0 && view.address() == null) {
             // A region's silence means nothing until this node has opened its gateways.
             return;

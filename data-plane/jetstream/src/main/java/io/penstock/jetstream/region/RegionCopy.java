@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -46,11 +47,16 @@ final class RegionCopy {
 
     private final Set<Change.Key> postponedRemovals = new LinkedHashSet<>();
 
+    private final BooleanSupplier ownLoaded;
     private final Runnable failoverChanged;
     private boolean unsaved;
 
-    /** @param failoverChanged runs when the region has a new standby, or has promoted one */
-    RegionCopy(String region, GroupHosts hosts, OwnStreams own, Runnable failoverChanged) {
+    /**
+     * @param ownLoaded false while {@code own} may still lack streams after a start
+     * @param failoverChanged runs when the region has a new standby, or has promoted one
+     */
+    RegionCopy(String region, GroupHosts hosts, OwnStreams own, BooleanSupplier ownLoaded, Runnable failoverChanged) {
+        this.ownLoaded = ownLoaded;
         this.failoverChanged = failoverChanged;
         this.region = region;
         this.hosts = hosts;
@@ -68,6 +74,9 @@ final class RegionCopy {
 
     private boolean isNeededAsProof(Change.Key key) {
         MissedPromotion missed = missedPromotions.get(key);
+        if (missed != null && !ownLoaded.getAsBoolean()) {
+            return true;
+        }
         return missed != null
                 && Decisions.recordsSupersession(hosts.control())
                 && !missed.unrecorded(
