@@ -22,7 +22,8 @@ export function order(sequence: number): { id: string; subject: string; json: st
 }
 
 async function stock(shop: Tenant): Promise<void> {
-  const stream = { name: 'ORDERS', subjects: ['orders.>'], description: 'Orders of the shop', max_bytes: 50_000_000 };
+  // With one replica the leader stays, and so do its counts of acknowledgements.
+  const stream = { name: 'ORDERS', subjects: ['orders.>'], description: 'Orders of the shop', max_bytes: 50_000_000, num_replicas: 1 };
   await shop.call('POST', `/accounts/${shop.account}/streams`, stream);
   const client = await shop.connect();
   const js = jetstream(client, { timeout: 60_000 });

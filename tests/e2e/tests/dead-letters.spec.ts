@@ -5,7 +5,12 @@ import { confirmByName, expect, test } from '../support/tenants.ts';
 import { goThrough } from '../support/navigation.ts';
 
 test('a poison message fails three times, is found, redriven and acknowledged', async ({ owner }) => {
-  await owner.call('POST', `/accounts/${owner.account}/streams`, { name: 'IMAGES', subjects: ['images.>'] });
+  // A new leader counts acknowledgements from zero, and the balancer moves the leaders of replicated streams.
+  await owner.call('POST', `/accounts/${owner.account}/streams`, {
+    name: 'IMAGES',
+    subjects: ['images.>'],
+    num_replicas: 1,
+  });
   await owner.call('POST', `/accounts/${owner.account}/streams/IMAGES/consumers`, {
     name: 'audit',
     ack_policy: 'explicit',
