@@ -31,9 +31,9 @@ import java.util.stream.Stream;
 @ApplicationScoped
 class AccountFailoverTask implements DueHandler {
     private static final String KIND = "account.failover";
-    /** How many steps one run of a switch starts. */
+    /** How many steps one run of an unplanned switch starts. */
     private static final int MAX_SWITCHING = 64;
-    /** How many streams a mirror or return works on. Each of them polls the broker. */
+    /** How many streams the other actions work on. Each of them polls the broker. */
     private static final int MAX_COPYING = 16;
 
     private static final int PROMOTION_ABORTED = 19030;
@@ -167,15 +167,15 @@ class AccountFailoverTask implements DueHandler {
     /** The steps after this run. That of a stream which was deleted meanwhile is dropped. */
     private List<Step> advance(DueTasks.Task task, AccountJob job, Duration age, Duration unchanged, List<Step> steps) {
         if (age.compareTo(LONGEST) > 0) {
-            return stopped(steps, "failed", "It did not finish within 24 hours.");
+            return failed(steps, "It did not finish within 24 hours.");
         }
         Run run;
         try {
             run = new Run(task.orgId(), job, surveys.of(task.orgId(), task.accountId(), job.calledAt()), unchanged);
         } catch (ProblemException unanswered) {
             // A switch must not surprise anybody hours after it was asked for.
-            boolean givesUp = job.action() == AccountJob.Action.SWITCH && age.compareTo(PATIENCE) > 0;
-            return stopped(steps, givesUp ? "failed" : "waiting", unanswered.getMessage());
+            boolean givesUp = job.action() == AccountJob.Action.SWITCH && unchanged.compareTo(PATIENCE) > 0;
+            return givesUp ? failed(steps, unanswered.getMessage()) : held(steps, unanswered.getMessage());
         }
         List<Step> left = steps.stream()
                 .filter(step -> hasEnded(step)
@@ -199,12 +199,18 @@ class AccountFailoverTask implements DueHandler {
                 .toList();
     }
 
-    /** Queued steps stay queued while they wait, so that they keep their order. */
-    private static List<Step> stopped(List<Step> steps, String state, String error) {
+    private static List<Step> failed(List<Step> steps, String error) {
         return steps.stream()
-                .map(step -> hasEnded(step)
+                .map(step -> hasEnded(step) ? step : new Step(step.name(), "failed", error))
+                .toList();
+    }
+
+    /** Queued steps stay queued, so that they keep their order. A step keeps its reason, because a new one is no progress. */
+    private static List<Step> held(List<Step> steps, String error) {
+        return steps.stream()
+                .map(step -> hasEnded(step) || step.error() != null
                         ? step
-                        : new Step(step.name(), isQueued(step) && state.equals("waiting") ? "queued" : state, error))
+                        : new Step(step.name(), isQueued(step) ? "queued" : "waiting", error))
                 .toList();
     }
 
@@ -220,7 +226,7 @@ class AccountFailoverTask implements DueHandler {
                 .filter(step -> !job.waitsFor(step.name(), moving))
                 .toList();
         boolean cycle = free.isEmpty() && running == 0;
-        int most = job.action() == AccountJob.Action.SWITCH ? MAX_SWITCHING : MAX_COPYING;
+        int most = job.action() == AccountJob.Action.SWITCH && !job.planned() ? MAX_SWITCHING : MAX_COPYING;
         return (cycle ? queued : free)
                 .stream().limit(Math.max(0, most - running)).toList();
     }

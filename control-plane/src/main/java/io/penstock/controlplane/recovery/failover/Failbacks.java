@@ -239,6 +239,10 @@ class Failbacks {
         }
         String side = uncopied.isNothing() ? "" : SideForm.name(old.name(), clock.instant());
         if (!inPlace && !dryRun) {
+            if (!side.isEmpty()) {
+                // A side stream that does not fit refuses the failback before the first change.
+                setup.createUnchecked(org, account, SideForm.config(side, old, live, uncopied), true);
+            }
             standbys.createUncopiedConsumers(account, old, live);
         }
         if (!side.isEmpty()) {

@@ -128,7 +128,7 @@ record FailoverPlan(
             List<String> sentences = new ArrayList<>();
             if (!uncopied.isEmpty()) {
                 sentences.add("These consumers of the superseded " + superseded
-                        + " were not copied, and will go on in the live stream if it accepts them: "
+                        + " were not copied, and will go on in the live stream unless one of its own has replaced them: "
                         + String.join(", ", uncopied) + ".");
             }
             if (!dropped.isEmpty()) {

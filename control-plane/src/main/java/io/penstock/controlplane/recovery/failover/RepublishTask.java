@@ -227,8 +227,31 @@ class RepublishTask implements DueHandler {
                         && original.time().isBefore(message.time().plus(MAX_CLOCK_SKEW)))
                 .isPresent();
         // A superseded source counts, because failing back keeps what only it has. A side stream keeps the sequences.
-        return hasIt.test(source.get())
-                || sides.of(org, live.account(), source.get()).stream().anyMatch(hasIt);
+        if (!hasIt.test(source.get())) {
+            return sides.of(org, live.account(), source.get()).stream().anyMatch(hasIt);
+        }
+        if (!source.get().isSuperseded()) {
+            requireRead(live.info(), position.get());
+        }
+        return true;
+    }
+
+    /** A serving source can remove the message at any time. Throws 503 while the stream catches up, and 422 if it cannot. */
+    private static void requireRead(StreamInfo live, SideForm.Position position) {
+        for (JsonNode link : live.json().path("sources")) {
+            boolean current = !link.has("error")
+                    && link.path("active").asLong() >= 0
+                    && link.path("lag").asLong() == 0;
+            if (link.path("name").asText().equals(position.stream())
+                    && link.path("seq").asLong() < position.sequence()
+                    && !current) {
+                String unread = live.name() + " has not read it from " + position.stream() + " yet";
+                throw link.has("error")
+                        ? SideForm.refused(
+                                unread + ": " + link.at("/error/description").asText() + ".")
+                        : ProblemException.of(ErrorCode.UNAVAILABLE, "A message came from a source. " + unread + ".");
+            }
+        }
     }
 
     private static Operations.Step failed(String error) {

@@ -24,6 +24,8 @@ class Standbys {
     private static final int NOT_UPGRADED = 19008;
     private static final int TOO_MANY_STREAMS = 10027;
     private static final Set<Integer> NO_SPACE = Set.of(10002, 10028, 10047);
+    /** The live stream has a consumer of that name, or is a work queue whose other consumer takes those jobs. */
+    private static final Set<Integer> CONSUMER_REPLACED = Set.of(10013, 10099, 10100, 10105, 10148);
 
     private final JetStream jetStream;
     private final Event<StreamOpened> opened;
@@ -114,7 +116,7 @@ class Standbys {
                         .toList();
     }
 
-    /** Gives the live stream the consumers that it never got, unless it refuses them, as a work queue does for a taken subject. */
+    /** Gives the live stream the consumers that it never got. Throws 409 if it refuses one whose work no other does. */
     void createUncopiedConsumers(String account, StreamInfo old, StreamInfo live) {
         if (FailoverMetadata.promotedStateAt(live.config()).isEmpty()) {
             return;
@@ -141,7 +143,14 @@ class Standbys {
                 if (refused.code() == ErrorCode.UNAVAILABLE || !refused.params().containsKey("err_code")) {
                     throw refused;
                 }
-                continue;
+                if (refused.params().get("err_code") instanceof Integer code && CONSUMER_REPLACED.contains(code)) {
+                    continue;
+                }
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        "Only " + old.name() + " has the consumer " + consumer.name() + ", and " + live.name()
+                                + " refuses it. " + refused.getMessage() + " Remove that cause, or create a consumer of"
+                                + " that name on " + live.name() + ". Then fail back again.");
             }
             ConsumerDifference.position(consumer, firstUncopied)
                     .ifPresent(sequence -> jetStream.ensure(

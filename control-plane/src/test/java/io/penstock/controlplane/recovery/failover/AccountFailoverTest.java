@@ -241,6 +241,15 @@ class AccountFailoverTest extends TenantWithBroker {
                         || answers.requests("STREAM.PROMOTE.A_WEST").size() > twoRunsLater);
         assertHas(later, "state:'waiting'");
 
+        answers.fail("STREAM.LIST", ErrorCode.BROKER_TIMEOUT);
+        int twoListsLater = answers.requests("STREAM.LIST").size() + 4;
+        later = await(
+                begun,
+                operation -> !operation.path("state").asText().equals("waiting")
+                        || answers.requests("STREAM.LIST").size() > twoListsLater);
+        assertHas(later, "state:'waiting'");
+        answers.forget("STREAM.LIST");
+
         force("update operation set updated_at = now() - interval '3 minutes' where state = 'waiting' and");
         assertHas(ended(begun), "state:'failed'");
     }
@@ -422,10 +431,15 @@ class AccountFailoverTest extends TenantWithBroker {
                 .put("penstock.promoted_state_at", "2020-01-01T00:00:00Z");
 
         int listed = answers.requests("CONSUMER.LIST.A_WEST").size();
-        assertThat(ok(post(RETURN + DRY, "")).text("streams.0.problem")).endsWith("accepts them: late.");
+        assertThat(ok(post(RETURN + DRY, "")).text("streams.0.problem")).endsWith("replaced them: late.");
         assertThat(answers.requests("CONSUMER.LIST.A_WEST")).hasSize(listed + 1);
         assertThat(answers.requests("CONSUMER.CREATE.A_WEST.late")).isEmpty();
 
+        answers.on("CONSUMER.CREATE.A_WEST.late", error(400, 10026, "maximum consumers limit reached"));
+        assertThat(ended(post(RETURN, "")).at("/steps/0/error").asText()).contains("Only A has the consumer late");
+        assertThat(answers.requests("STREAM.DELETE.A")).isEmpty();
+
+        answers.forget("CONSUMER.CREATE.A_WEST.late");
         answers.on("CONSUMER.RESET.A_WEST.late", error(409, 10003, "not now"), "reset_seq:3");
         succeeds(RETURN, "");
         assertHas(

@@ -169,6 +169,29 @@ class RepublishTest extends TenantWithBroker {
     }
 
     @Test
+    void aSourcedMessageStaysUntilTheStreamHasReadItFromItsServingSource() throws SQLException {
+        store("s.a", "one", Map.of("Nats-Stream-Source", "UP 1 > > up"));
+        finishTheFailback();
+        ok(post("/streams", "name:'UP',subjects:['up']"));
+        store("up", "one", Map.of());
+        configure("S", "sources:[{name:'UP'}]");
+        begin();
+
+        for (String link : List.of("lag:0,active:-1", "lag:1,active:5")) {
+            broker.report(account, "S", "sources:[{name:'UP'," + link + "}]");
+            assertHas(run(), "state:'waiting'");
+        }
+        broker.report(account, "S", "sources:[{name:'UP',lag:0,active:5,error:{description:'it is full'}}]");
+        assertThat(run().path("error").asText()).contains("has not read it from UP yet: it is full.");
+        assertThat(info(SIDE).messages()).isOne();
+
+        broker.report(account, "S", "sources:[{name:'UP',lag:9,active:5,seq:1}]");
+        dropTheTask();
+        begin();
+        assertHas(run(), "state:'succeeded'");
+    }
+
+    @Test
     void aSubjectIsNotTransformedTwice() {
         StreamInfo live =
                 new StreamInfo(json("config:{name:'S',subjects:['>'],subject_transform:{src:'a.>',dest:'a.x.>'}}"));
