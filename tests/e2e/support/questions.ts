@@ -23,7 +23,13 @@ export function order(sequence: number): { id: string; subject: string; json: st
 
 async function stock(shop: Tenant): Promise<void> {
   // With one replica the leader stays, and so do its counts of acknowledgements.
-  const stream = { name: 'ORDERS', subjects: ['orders.>'], description: 'Orders of the shop', max_bytes: 50_000_000, num_replicas: 1 };
+  const stream = {
+    name: 'ORDERS',
+    subjects: ['orders.>'],
+    description: 'Orders of the shop',
+    max_bytes: 50_000_000,
+    num_replicas: 1,
+  };
   await shop.call('POST', `/accounts/${shop.account}/streams`, stream);
   const client = await shop.connect();
   const js = jetstream(client, { timeout: 60_000 });
