@@ -1,9 +1,11 @@
 package io.penstock.controlplane.streams.message;
 
+import io.penstock.controlplane.platform.web.Cuts;
 import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ProblemException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.net.URLEncoder;
@@ -25,11 +27,13 @@ public final class StreamedAnswer implements AutoCloseable {
     /** A larger piece is written in parts, so that the account's rate holds within it. */
     private static final int PART_BYTES = 64 << 10;
 
+    private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Transfer transfer;
 
     /** The headers go out with the first piece. Without {@code Content-Length} the body is chunked. */
     public StreamedAnswer(RoutingContext routing, Map<String, String> headers) {
+        this.request = routing.request();
         this.response = routing.response();
         this.transfer = Transfer.of(routing);
         headers.forEach(response::putHeader);
@@ -96,7 +100,7 @@ public final class StreamedAnswer implements AutoCloseable {
     @Override
     public void close() {
         if (!response.ended()) {
-            response.reset();
+            Cuts.cut(request);
         }
     }
 }
