@@ -566,13 +566,13 @@ export interface paths {
         };
         /**
          * Export an account's streams and buckets
-         * @description A ZIP file with each stream's configuration, messages and consumers, in folders that `nats backup restore` reads. It is streamed and needs no room in the account. If it fails, the connection is cut and the audit log says why. Also needs `streams:read` and `consumers:read`, and for buckets `kv:read` and `objects:read`.
+         * @description A ZIP file with each stream's configuration, messages and consumers, in folders that `nats backup restore` reads. It is streamed and needs no room in the account. It gets 409 if the month's allowances may not suffice. If it fails on the way, the connection is cut and the audit log says why. Also needs `streams:read` and `consumers:read`, and for buckets `kv:read` and `objects:read`.
          */
         get: operations["exportAccountData"];
         put?: never;
         /**
          * Import an account's export
-         * @description The body is the file as it was downloaded. Streams whose names are free are added, and nothing is overwritten, so the call can be repeated. Check `complete` in the answer. A damaged file gets 422; `params.streams` of an error says what was done until then. Also needs `streams:write` and `consumers:write`, and for buckets `kv:write` and `objects:write`.
+         * @description The body is the file as it was downloaded. Streams whose names are free are added, and nothing is overwritten, so the call can be repeated. It gets 409 if a stream was skipped or refused, and 422 if the file is damaged; `params.streams` then says what was done. Also needs `streams:write` and `consumers:write`, and for buckets `kv:write` and `objects:write`.
          */
         post: operations["importAccountData"];
         delete?: never;
@@ -5862,6 +5862,8 @@ export interface components {
              */
             bytes: number;
             left_out: components["schemas"]["OmittedStream"][];
+            /** @description Set if the export may use up an allowance of the month. */
+            warning: string | null;
         };
         /** @description Where an account's streams serve, and what a switch would leave behind. */
         AccountFailover: {
@@ -5886,8 +5888,6 @@ export interface components {
             request: components["schemas"]["FailoverRequest"] | null;
         };
         AccountImport: {
-            /** @description Whether every stream of the file is `imported` or `already_imported`. */
-            complete: boolean;
             streams: components["schemas"]["ImportedStream"][];
         };
         AccountJwt: {

@@ -28,6 +28,7 @@ export function ExportOffer({ account, primary }: { account: string; primary?: b
           </a>
         ) : null}
       </div>
+      {data.warning ? <p className="small bold">{data.warning}</p> : null}
       {data.left_out.slice(0, MAX_LEFT_OUT_SHOWN).map(({ name, reason }) => (
         <p key={name} className="small ink2 break">
           Without <span className="mono">{name}</span>: {reason}

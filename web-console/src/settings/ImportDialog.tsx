@@ -84,9 +84,7 @@ function Outcome({ run, size }: { run: Run; size: number }) {
       return (
         <>
           <p role="status" className="bold">
-            {run.report.complete
-              ? 'Every stream of the file is in this account.'
-              : 'Some streams were not imported. Remove the causes, then import the same file again.'}
+            Every stream of the file is in this account.
           </p>
           <Results streams={run.report.streams} />
         </>
@@ -103,7 +101,7 @@ export function ImportDialog({ account, onClose }: { account: string; onClose: (
   const running = useRef<AbortController | null>(null);
   useEffect(() => () => running.current?.abort(), []);
   const sending = run.step === 'sending';
-  const complete = run.step === 'answered' && run.report.complete;
+  const complete = run.step === 'answered';
 
   const start = async (chosen: File) => {
     running.current = new AbortController();

@@ -42,7 +42,7 @@ function answerUploads(...answers: [status: number, body: object][]) {
   return called;
 }
 
-it('offers the export before an account is deleted, with what it leaves out', async () => {
+it('offers the export before an account is deleted, with what it leaves out and uses up', async () => {
   const state = freightState();
   state.access.account.deletion_protection = false;
   renderApp(SETTINGS, state);
@@ -50,6 +50,7 @@ it('offers the export before an account is deleted, with what it leaves out', as
   const dialog = within(await screen.findByRole('dialog'));
   expect((await dialog.findByRole('link', { name: 'Download export' })).getAttribute('href')).toBe(DATA);
   expect(dialog.getByText(/It is deleted\. Restore it/)).toBeTruthy();
+  expect(dialog.getByText(/counts as egress/)).toBeTruthy();
 });
 
 it('offers the export of each account before the organisation is closed', async () => {
@@ -74,10 +75,11 @@ it('shows what became of each stream after a cut upload and after its repeat', a
   const called = answerUploads(
     [422, { code: 'validation_failed', detail: 'The file did not arrive whole.', params: { streams } }],
     [
-      200,
+      409,
       {
-        complete: false,
-        streams: [stream('A', 'already_imported', imported), stream('B', 'failed', { reason: 'No room.' })],
+        code: 'state_conflict',
+        detail: 'Not imported: B.',
+        params: { streams: [stream('A', 'already_imported', imported), stream('B', 'failed', { reason: 'No room.' })] },
       },
     ],
   );
@@ -94,7 +96,7 @@ it('shows what became of each stream after a cut upload and after its repeat', a
 
   await user.selectOptions(within(screen.getByRole('dialog')).getByLabelText('Replicas'), '1');
   await press('Import file');
-  await see('Some streams were not imported');
+  await see('Not imported: B');
   expect(rows()).toEqual(['BFailedNo room.', 'AImported before1 message, 2 consumers.']);
   expect(called).toEqual([DATA, `${DATA}?replicas=1`]);
 });

@@ -31,6 +31,7 @@ export const snapshotsRoutes = [
       messages: SNAPSHOT.messages,
       bytes: SNAPSHOT.stream_bytes,
       left_out: [{ name: 'OLD_ORDERS', reason: 'It is deleted. Restore it to export it.' }],
+      warning: "Up to 5.74 GB of it counts as egress, because this month's REST transfers do not suffice.",
     }),
     'GET /snapshot-schedules': ({ state }) => page(state.snapshotSchedules),
     'POST /snapshot-schedules': ({ state, body, now }) =>

@@ -83,6 +83,14 @@ class CostTableTest extends PlanTest {
         feed.refresh(tenant.org());
 
         for (Contract.Operation operation : of("transfers")) {
+            if (!operation.id().contains("AccountData")) {
+                assertExceeds(call(tenant, operation, Map.of("account", tenant.account())), "rest_bytes");
+            }
+        }
+
+        // An account's export and import go on as the traffic of its clients, and end with that.
+        restrict(tenant, "active", "stop_all", "allowance_used");
+        for (Contract.Operation operation : of("transfers")) {
             assertExceeds(call(tenant, operation, Map.of("account", tenant.account())), "rest_bytes");
         }
     }

@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static io.penstock.controlplane.testing.RealClient.PATIENCE;
 import static io.penstock.controlplane.testing.RealClient.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +11,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.penstock.controlplane.clients.broker.NatsBroker;
+import io.penstock.controlplane.tenants.transfer.TransferMeter;
+import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.RealBrokerProfile;
 import io.penstock.controlplane.testing.RealClient;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -167,7 +171,7 @@ class RealAccountDataTest extends PlanTest {
 
         JsonNode report = upload(export());
 
-        assertThat(report.path("complete").asBoolean()).as("%s", report).isTrue();
+        assertThat(report.has("status")).as("%s", report).isFalse();
         List<String> names = report.findValuesAsText("name");
         assertThat(names)
                 .containsExactly("COPY", "CACHE", "JOBS", "KV_settings", "OBJ_files", "ORDERS", "SEALED", "ALL");
@@ -211,10 +215,12 @@ class RealAccountDataTest extends PlanTest {
         }
         succeeded(to.api().delete(to.accountPath() + "/streams/DELETED", "If-Match", "*"));
 
-        JsonNode report = upload(export());
+        JsonNode problem = upload(export());
 
+        JsonNode report = problem.path("params");
+        assertThat(problem.path("status").asInt()).isEqualTo(409);
+        assertThat(problem.path("detail").asText()).startsWith("Not imported: BIG and 2 more.");
         assertThat(results(report)).containsExactly("BIG failed", "DELETED skipped", "SMALL imported", "TAKEN skipped");
-        assertThat(report.path("complete").asBoolean()).isFalse();
         assertThat(report.at("/streams/0/reason").asText()).contains("leave no room");
         assertThat(report.at("/streams/1/reason").asText()).contains("Delete it for good");
         succeeded(to.api().post(to.accountPath() + "/streams/DELETED/actions/restore", null));
@@ -281,18 +287,89 @@ class RealAccountDataTest extends PlanTest {
         fill("A", 100);
         allow(from, "bytes_per_second", 100_000);
         HttpRequest request = request(from).build();
-        List<CompletableFuture<HttpResponse<byte[]>>> running = List.of(download(), download());
-        await(() -> audited(from).stream()
-                        .filter("account.exported success"::equals)
-                        .count()
-                == 2);
+        List<InputStream> running = List.of(
+                HTTP.send(request, HttpResponse.BodyHandlers.ofInputStream()).body(),
+                HTTP.send(request, HttpResponse.BodyHandlers.ofInputStream()).body());
 
         assertThat(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body())
                 .contains("exports and imports of accounts at a time (2)");
         restrict(from, "suspended", "stop_all", "abuse");
 
-        await(() -> running.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+        running.forEach(body -> assertThatThrownBy(body::readAllBytes).isInstanceOf(IOException.class));
         await(() -> audited(from).contains("account.exported failure"));
+    }
+
+    @Test
+    void beyondTheRestAllowanceAnExportCountsAsEgressAndAnImportAsIngress() throws Exception {
+        fill("A", 3);
+        for (Tenant tenant : List.of(from, to)) {
+            plans.change(tenant.org(), entitlement -> entitlement.put("transfers_stopped", true));
+            feed.refresh(tenant.org());
+        }
+
+        byte[] file = export();
+        assertThat(results(upload(file))).containsExactly("A imported");
+
+        await(() -> reported(from, "out_bytes") == file.length && reported(to, "in_bytes") == file.length);
+        await(() -> reported(to, "out_bytes") > 0);
+        assertThat(List.of(reported(from, "rest_bytes"), reported(from, "in_bytes"), reported(to, "rest_bytes")))
+                .containsOnly(0L);
+    }
+
+    private long reported(Tenant tenant, String field) {
+        String key = tenant.api().get(tenant.accountPath()).text("public_key");
+        bean(TransferMeter.class).report();
+        return billing.reported(key, field);
+    }
+
+    private Answer summaryWith(long rest, long egress, long untilDisconnected) {
+        Map<String, ?> caps = Map.of(
+                "rest_bytes", Map.of("until_used_up", rest),
+                "egress_bytes", Map.of("until_used_up", egress, "until_disconnected", untilDisconnected));
+        billing.on("GET", "/orgs/" + from.org() + "/usage/caps", _ -> TestingBilling.json(200, caps));
+        return from.api().get(from.accountPath() + "/data/summary");
+    }
+
+    @Test
+    void anExportThatTheAllowancesWouldCutIsRefusedBeforeItsFirstByte() throws Exception {
+        fill("A", 3);
+        long bytes = info(old, "A").at("/state/bytes").asLong();
+
+        assertThat(summaryWith(bytes, 0, 0).body().get("warning").isNull()).isTrue();
+        assertThat(summaryWith(bytes - 9, 10, 10).text("warning"))
+                .contains("egress")
+                .doesNotContain("publishing");
+        assertThat(summaryWith(bytes - 9, 5, 9).text("warning")).contains("stops publishing");
+        assertExceeds(summaryWith(bytes - 9, 5, 8), "rest_bytes");
+        HttpResponse<byte[]> refused = download().join();
+        assertThat(refused.statusCode()).isEqualTo(409);
+        assertThat(refused.body()).asString(StandardCharsets.UTF_8).contains("?streams=", "larger plan");
+
+        billing.down(true);
+        assertThat(export().length).isGreaterThan(300_000);
+        billing.down(false);
+        restrict(from, "suspended", "stop_all", "payment_overdue");
+        assertExceeds(summaryWith(bytes - 9, 10, 10), "rest_bytes");
+    }
+
+    /** A node runs eight backups and restores of an account at a time. */
+    @Test
+    void anExportThatFailsBeforeItsFirstByteAnswersWithTheReason() throws Exception {
+        fill("A", 1);
+        HttpRequest request = request(from).build();
+        List<String> restores = IntStream.range(0, 8)
+                .mapToObj(n -> ask(old, "$JS.API.STREAM.RESTORE.R" + n, "{'config': {'name': 'R" + n + "'}}"))
+                .map(answer -> answer.path("deliver_subject").asText())
+                .toList();
+
+        CompletableFuture<HttpResponse<String>> answer = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+        await(() -> {
+            restores.forEach(subject -> old.connection().publish(subject, "ignored", new byte[1]));
+            return answer.isDone();
+        });
+
+        assertThat(answer.join().statusCode()).isEqualTo(503);
+        assertThat(answer.join().body()).contains("At stream A", "too many backups");
     }
 
     @Test

@@ -14,9 +14,13 @@ import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,6 +130,61 @@ class RealImportsTest extends ApiTest {
         assertThat(importInto("S", "?skip=" + full.text("params.skip"), lines).text("imported"))
                 .isEqualTo("1");
         assertThat(stored("S", "data")).containsExactly("1", "2", "3");
+    }
+
+    private List<String> exportedData(String stream) {
+        return export(stream)
+                .lines()
+                .map(line -> line.replaceAll(".*\"data\":\"([^\"]*)\".*", "$1"))
+                .toList();
+    }
+
+    /** Line 300 is too large for the room that is left, and the short ones behind it are not. */
+    @Test
+    void manyMessagesKeepTheirOrderAndNothingIsStoredBehindARefusedOne() {
+        create(json("name:'S',subjects:['s.>'],max_bytes:40000,max_msg_size:30000,discard:'new'"));
+        List<String> data = IntStream.rangeClosed(1, 600)
+                .mapToObj(n -> n == 300 ? "x".repeat(29_500) : n == 400 ? "y".repeat(30_000) : "n" + n)
+                .toList();
+        String twice = line("s.a", "first", "'Nats-Msg-Id':['x']").repeat(2);
+        String lines = twice + data.stream().map(one -> line("s.a", one, "")).collect(Collectors.joining());
+
+        Answer full = importInto("S", "", lines);
+        assertThat(List.of(full.text("params.skip"), full.text("params.duplicates")))
+                .containsExactly("301", "1");
+        assertThat(full.text("detail")).doesNotContain("may be stored");
+        assertThat(exportedData("S")).hasSize(300).endsWith("n299");
+
+        api.patch(streams + "/S", Map.of("max_bytes", -1), "If-Match", "*");
+        assertThat(importInto("S", "?skip=301", lines).text("imported")).isEqualTo("301");
+        assertThat(exportedData("S").stream().skip(1)).containsExactlyElementsOf(data);
+        assertThat(export("S")).doesNotContain("Penstock-Producer");
+    }
+
+    @Test
+    void eightStalledUploadsDoNotKeepAnotherOrganisationOut() throws Exception {
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int n = 0; n < 8; n++) {
+                signUp();
+                create(json("name:'S'"));
+                String head = "POST %s/S/messages/actions/import HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n"
+                        .formatted(streams, base.getAuthority(), tenant.token("admin", "*"));
+                stalled.add(new Socket(base.getHost(), base.getPort()));
+                String rest = "Content-Length: 99\r\n\r\n{";
+                stalled.getLast().getOutputStream().write((head + rest).getBytes(UTF_8));
+            }
+            signUp();
+            create(json("name:'S'"));
+            stalled.getFirst().setSoTimeout(30_000);
+
+            assertThat(importInto("S", "", line("S", "1", "")).text("imported")).isEqualTo("1");
+            assertThat(stalled.getFirst().getInputStream().read()).isEqualTo(-1);
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
     }
 
     @Test

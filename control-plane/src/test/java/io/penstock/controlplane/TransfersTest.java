@@ -2,8 +2,6 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.tenants.transfer.TransferMeter;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.RealBrokerProfile;
@@ -11,8 +9,6 @@ import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingBilling;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,21 +38,7 @@ class TransfersTest extends PlanTest {
     private long reported(Tenant of) {
         String key = of.api().get(of.accountPath()).text("public_key");
         bean(TransferMeter.class).report();
-        return billing.calls().stream()
-                .filter(call -> call.path().equals("/usage-reports"))
-                .flatMap(call -> parse(call.body()).path("accounts").valueStream())
-                .filter(account -> account.path("account").asText().equals(key))
-                .mapToLong(account -> account.path("rest_bytes").asLong())
-                .max()
-                .orElse(0);
-    }
-
-    private static JsonNode parse(byte[] body) {
-        try {
-            return new ObjectMapper().readTree(body);
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return billing.reported(key, "rest_bytes");
     }
 
     private Answer download() {

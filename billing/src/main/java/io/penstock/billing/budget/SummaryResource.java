@@ -1,5 +1,6 @@
 package io.penstock.billing.budget;
 
+import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Invoices;
@@ -11,6 +12,7 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -50,6 +52,15 @@ public class SummaryResource {
             List<ProjectShare> projects) {}
 
     public record ProjectShare(String projectId, String name, long amount) {}
+
+    /** The bytes that a capped meter has left. */
+    public record Left(BigInteger untilUsedUp, BigInteger untilDisconnected) {
+        static Left of(Estimate.Cap cap) {
+            return new Left(
+                    cap.bytesUntil(100).max(BigInteger.ZERO),
+                    cap.bytesUntil(MeterTerms.DISCONNECT_PERCENT).max(BigInteger.ZERO));
+        }
+    }
 
     SummaryResource(
             Transactions transactions,
@@ -97,6 +108,16 @@ public class SummaryResource {
                     estimate.meters(),
                     projects(org, spending));
         });
+    }
+
+    /** By meter. */
+    @GET
+    @Path("/orgs/{org}/usage/caps")
+    public Map<String, Left> caps(@PathParam("org") String org) {
+        return transactions.tenant(
+                org,
+                () -> spendings.of(org).estimate().caps().stream()
+                        .collect(Collectors.toMap(cap -> cap.meter().key(), Left::of)));
     }
 
     private List<ProjectShare> projects(String org, Spending spending) {

@@ -77,6 +77,18 @@ class CappedMetersTest extends BudgetTestBase {
     }
 
     @Test
+    void theCapsSayWhatIsLeft() {
+        assertThat(api().get(org.path("/usage/caps")).expect(200)).isEmpty();
+        capAllAtTenGigabytes();
+        entitlementAfter("rest_bytes", 3 * GB);
+        entitlementAfter("egress_bytes", 11 * GB);
+
+        JsonNode caps = api().get(org.path("/usage/caps")).expect(200);
+        assertThat(caps.at("/rest_bytes/until_used_up").asLong()).isEqualTo(7 * GB);
+        assertThat(caps.get("egress_bytes")).hasToString("{\"until_used_up\":0,\"until_disconnected\":1000000000}");
+    }
+
+    @Test
     void anEarlierVersionIsNeitherChargedNorRestrictedForTheLaterMeters() {
         long fee = api().get(org.path("/usage/summary"))
                 .expect(200)

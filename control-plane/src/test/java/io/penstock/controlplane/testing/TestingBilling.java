@@ -1,10 +1,13 @@
 package io.penstock.controlplane.testing;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +52,25 @@ public class TestingBilling implements Billing {
     /** The calls that reached billing, oldest first. */
     public List<Call> calls() {
         return List.copyOf(calls);
+    }
+
+    /** The highest value of a field that the usage reports have had for an account's public key. */
+    public long reported(String publicKey, String field) {
+        return calls.stream()
+                .filter(call -> call.path().equals("/usage-reports"))
+                .flatMap(call -> parse(call.body()).path("accounts").valueStream())
+                .filter(account -> account.path("account").asText().equals(publicKey))
+                .mapToLong(account -> account.path(field).asLong())
+                .max()
+                .orElse(0);
+    }
+
+    private static JsonNode parse(byte[] body) {
+        try {
+            return JSON.readTree(body);
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
     }
 
     public void reset() {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** The JetStream API over maps: accounts apart, streams with messages and consumers, no delivery. */
 @Alternative
@@ -187,6 +188,12 @@ public class TestingBroker implements Broker, Messaging {
         return Optional.of(parse(ack.data()))
                 .filter(answer -> !answer.isEmpty())
                 .map(JsonNode.class::cast);
+    }
+
+    @Override
+    public void storeAll(String account, List<Outgoing> messages, Consumer<JsonNode> acknowledgements) {
+        messages.forEach(message -> acknowledgements.accept(store(account, message)
+                .orElseThrow(() -> ProblemException.of(ErrorCode.UNAVAILABLE, "The stream has no leader."))));
     }
 
     @Override

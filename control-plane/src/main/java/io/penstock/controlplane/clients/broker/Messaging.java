@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Publishes and subscribes on a tenant's own subjects, as its clients do. Calls block; failures are `ProblemException`s. */
@@ -49,6 +50,9 @@ public interface Messaging {
 
     /** Publishes and waits for a stream's acknowledgement; empty when nobody listens. */
     Optional<JsonNode> store(String accountId, Outgoing message);
+
+    /** Publishes all, and then passes on the acknowledgements in order. Throws at the first message that gets none. */
+    void storeAll(String accountId, List<Outgoing> messages, Consumer<JsonNode> acknowledgements);
 
     Answer request(String accountId, Outgoing message, Duration timeout);
 

@@ -298,12 +298,35 @@ public class NatsBroker implements Broker {
 
     private static Optional<Reply> ask(
             SharedConnection shared, String subject, Headers sent, byte[] payload, boolean read) {
+        Supplier<CompletableFuture<Message>> send = () -> send(shared, subject, sent, payload);
+        return reply(shared, subject, () -> read ? awaitRead(send, shared) : await(send.get()));
+    }
+
+    /** Sends at once. The result waits for the reply as {@link #ask} does. */
+    static Supplier<Optional<Reply>> askAhead(SharedConnection shared, String subject, Headers sent, byte[] payload) {
+        CompletableFuture<Message> answer = send(shared, subject, sent, payload);
+        return () -> reply(shared, subject, () -> await(answer));
+    }
+
+    /** The client cancels a request both when nobody listens and when it expires, so it must not expire here. */
+    private static CompletableFuture<Message> send(
+            SharedConnection shared, String subject, Headers sent, byte[] payload) {
+        return shared.connection().requestWithTimeout(subject, sent, payload, REQUEST_EXPIRY);
+    }
+
+    private static Message await(CompletableFuture<Message> answer)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        return answer.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private interface Exchange {
+        Message answer() throws ExecutionException, InterruptedException, TimeoutException;
+    }
+
+    private static Optional<Reply> reply(SharedConnection shared, String subject, Exchange exchange) {
         Connection connection = shared.connection();
         try {
-            // The client cancels a request both when nobody listens and when it expires, so it must not expire here.
-            Supplier<CompletableFuture<Message>> send =
-                    () -> connection.requestWithTimeout(subject, sent, payload, REQUEST_EXPIRY);
-            Message answer = read ? awaitRead(send, shared) : send.get().get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+            Message answer = exchange.answer();
             if (answer.isStatusMessage() && answer.getStatus().getCode() == 503) {
                 return Optional.empty();
             }

@@ -17,8 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** {@link Messaging} over the account's management connection. Thread-safe. */
 @ApplicationScoped
@@ -69,6 +73,26 @@ class NatsMessaging implements Messaging {
                     }
                 })
                 .map(reply -> acknowledgement(reply.data()));
+    }
+
+    @Override
+    public void storeAll(String accountId, List<Outgoing> messages, Consumer<JsonNode> acknowledgements) {
+        explained(() -> {
+            Outgoing largest = messages.stream()
+                    .max(Comparator.comparingInt(one -> headers(one).serializedLength() + one.payload().length))
+                    .orElseThrow();
+            try (SharedConnection shared = broker.connectionFor(accountId, headers(largest), largest.payload())) {
+                List<Supplier<Optional<Broker.Reply>>> replies = messages.stream()
+                        .map(one -> NatsBroker.askAhead(shared, one.subject(), headers(one), one.payload()))
+                        .toList();
+                for (Supplier<Optional<Broker.Reply>> next : replies) {
+                    Broker.Reply reply = next.get()
+                            .orElseThrow(() -> ProblemException.of(ErrorCode.UNAVAILABLE, "The stream has no leader."));
+                    acknowledgements.accept(acknowledgement(reply.data()));
+                }
+                return null;
+            }
+        });
     }
 
     @Override

@@ -12,8 +12,10 @@ import io.penstock.controlplane.streams.message.Slots;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountRegions;
+import io.penstock.controlplane.tenants.plan.Restriction;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.transfer.Transfer;
+import io.penstock.controlplane.tenants.transfer.WholeAccount;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.ext.web.RoutingContext;
@@ -26,11 +28,13 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 
 /** All streams and buckets of an account as one file. */
 @Path("/v1/accounts/{account}/data")
 @Tag("accounts")
 @RunOnVirtualThread
+@WholeAccount
 public class AccountDataResource {
     private static final String STREAMS =
             "Only these, separated by commas. A name may end in `*`. A bucket is " + "`KV_<bucket>` or `OBJ_<bucket>`.";
@@ -39,6 +43,7 @@ public class AccountDataResource {
     private final AccountAccess access;
     private final StreamAccess streams;
     private final AccountExports exports;
+    private final ExportAllowance allowance;
     private final AccountImports imports;
     private final Regions regions;
     private final AccountRegions accountRegions;
@@ -50,6 +55,7 @@ public class AccountDataResource {
             AccountAccess access,
             StreamAccess streams,
             AccountExports exports,
+            ExportAllowance allowance,
             AccountImports imports,
             Regions regions,
             AccountRegions accountRegions,
@@ -59,6 +65,7 @@ public class AccountDataResource {
         this.access = access;
         this.streams = streams;
         this.exports = exports;
+        this.allowance = allowance;
         this.imports = imports;
         this.regions = regions;
         this.accountRegions = accountRegions;
@@ -77,19 +84,18 @@ public class AccountDataResource {
             @Doc("What the messages take in their streams. The file is compressed.")
             long bytes,
 
-            List<OmittedStream> leftOut) {}
+            List<OmittedStream> leftOut,
+
+            @Nullable @Doc("Set if the export may use up an allowance of the month.")
+            String warning) {}
 
     /** A stream that an export does not hold. */
     @Schema
     public record OmittedStream(String name, String reason) {}
 
-    /** What an import has done. */
+    /** An import after which every stream of the file is in the account. */
     @Schema
-    public record AccountImport(
-            @Doc("Whether every stream of the file is `imported` or `already_imported`.")
-            boolean complete,
-
-            List<ImportedStream> streams) {}
+    public record AccountImport(List<ImportedStream> streams) {}
 
     /** What an import has done with one stream. */
     @Schema
@@ -131,7 +137,8 @@ public class AccountDataResource {
                         .mapToLong(part -> part.stream().messages())
                         .sum()),
                 plan.bytes(),
-                plan.leftOut());
+                plan.leftOut(),
+                checkAllowance(account, plan).orElse(null));
     }
 
     @GET
@@ -140,8 +147,8 @@ public class AccountDataResource {
             id = "exportAccountData",
             summary = "Export an account's streams and buckets",
             description = "A ZIP file with each stream's configuration, messages and consumers, in folders that `nats "
-                    + "backup restore` reads. It is streamed and needs no room in the account. If it fails, the "
-                    + "connection is cut and the audit log says why. Also needs `streams:read` and `consumers:read`, "
+                    + "backup restore` reads. It is streamed and needs no room in the account. It gets 409 if the "
+                    + "month's allowances may not suffice. If it fails on the way, the connection is cut and the audit log says why. Also needs `streams:read` and `consumers:read`, "
                     + "and for buckets `kv:read` and `objects:read`.")
     @Returns(media = "application/zip")
     public void export(
@@ -149,9 +156,16 @@ public class AccountDataResource {
             @QueryParam("streams") @Doc(STREAMS) String only,
             @QueryParam("except") @Doc(EXCEPT) String except) {
         String org = access.require(account).orgId();
-        slots.run(Slots.Kind.ACCOUNT_DATA, org, () -> {
-            exports.send(org, account, plan(org, account, Selection.of(only, except)), routing);
+        slots.runInTurn(Slots.Kind.ACCOUNT_DATA, org, Transfer.of(routing), () -> {
+            ExportPlan plan = plan(org, account, Selection.of(only, except));
+            var _ = checkAllowance(account, plan);
+            exports.send(org, account, plan, routing);
         });
+    }
+
+    private Optional<String> checkAllowance(String account, ExportPlan plan) {
+        boolean disconnected = access.require(account, (_, row) -> Restriction.STOP_ALL.isNamedBy(row.restriction));
+        return allowance.check(access.require(account).orgId(), plan.bytes(), disconnected);
     }
 
     private ExportPlan plan(String org, String account, Selection selection) {
@@ -169,8 +183,8 @@ public class AccountDataResource {
             id = "importAccountData",
             summary = "Import an account's export",
             description = "The body is the file as it was downloaded. Streams whose names are free are added, and "
-                    + "nothing is overwritten, so the call can be repeated. Check `complete` in the answer. A damaged "
-                    + "file gets 422; `params.streams` of an error says what was done until then. Also needs "
+                    + "nothing is overwritten, so the call can be repeated. It gets 409 if a stream was skipped or refused, "
+                    + "and 422 if the file is damaged; `params.streams` then says what was done. Also needs "
                     + "`streams:write` and `consumers:write`, and for buckets `kv:write` and `objects:write`.")
     public AccountImport importFile(
             @PathParam("account") String account,
@@ -187,7 +201,8 @@ public class AccountDataResource {
                 ? access.require(account, (_, row) -> Regions.names(accountRegions.open(row)))
                 : List.of();
         ImportRules.Target target = new ImportRules.Target(account, open, defaultReplicas.most(), replicas);
-        return slots.in(
-                Slots.Kind.ACCOUNT_DATA, org, () -> imports.run(org, target, Pace.of(file, Transfer.of(routing))));
+        Transfer transfer = Transfer.of(routing);
+        return slots.inTurn(
+                Slots.Kind.ACCOUNT_DATA, org, transfer, () -> imports.run(org, target, Pace.of(file, transfer)));
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamBackups;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.audit.Audit;
@@ -69,18 +70,24 @@ class AccountExports {
         });
         Manifest manifest = new Manifest(account, now.toString(), plan.entries());
         String file = StreamedAnswer.attachment(name + "-" + FILE_TIME.format(now) + ".zip");
-        try (StreamedAnswer answer =
-                new StreamedAnswer(routing, Map.of("Content-Type", "application/zip", "Content-Disposition", file))) {
-            OutputStream out = new BufferedOutputStream(output(answer, Transfer.of(routing)), PIECE_BYTES);
-            ExportWriter writer = new ExportWriter(out, manifest.toJson(plan.leftOut()));
+        Map<String, String> headers = Map.of("Content-Type", "application/zip", "Content-Disposition", file);
+        Download download = new Download(routing, headers);
+        try {
+            ExportWriter writer =
+                    new ExportWriter(new BufferedOutputStream(download, PIECE_BYTES), manifest.toJson(plan.leftOut()));
             writer.finish(writeStreams(orgId, account, plan, writer));
-            answer.end(new byte[0]);
-        } catch (IOException | ProblemException cut) {
-            Map<String, String> details = Map.of("name", name, "reason", String.valueOf(cut.getMessage()));
+            download.end();
+        } catch (IOException | ProblemException failed) {
+            String reason = String.valueOf(failed.getMessage());
             caller.onResource(account, scope -> {
-                audit.failure(scope, ACTION, path, details);
+                audit.failure(scope, ACTION, path, Map.of("name", name, "reason", reason));
                 return null;
             });
+            if (!download.hasBegun()) {
+                throw ProblemException.of(ErrorCode.UNAVAILABLE, "The export failed. " + reason);
+            }
+        } finally {
+            download.cutUnlessEnded();
         }
     }
 
@@ -96,10 +103,8 @@ class AccountExports {
                     deleted.add(part.entry().name());
                     continue;
                 }
-                backups.backUp(
-                        account,
-                        present.get().info(),
-                        state -> writer.begin(part.entry(), plan.config(part, present.get()), state));
+                ObjectNode config = plan.config(part, present.get());
+                backups.backUp(account, present.get().info(), state -> writer.begin(part.entry(), config, state));
             } catch (IOException | ProblemException failed) {
                 throw new IOException("At stream " + part.stream().name() + ": " + failed.getMessage(), failed);
             }
@@ -107,24 +112,52 @@ class AccountExports {
         return deleted;
     }
 
-    private static OutputStream output(StreamedAnswer answer, Transfer transfer) {
-        Pace pace = new Pace();
-        return new OutputStream() {
-            @Override
-            public void write(int value) {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
+    /** Begins the answer with the first piece, so that an earlier failure can still be answered with its reason. */
+    private static final class Download extends OutputStream {
+        private final RoutingContext routing;
+        private final Map<String, String> headers;
+        private final Transfer transfer;
+        private final Pace pace = new Pace();
+        private StreamedAnswer answer;
 
-            @Override
-            public void write(byte[] bytes, int offset, int length) {
-                long began = Pace.clientNanos(transfer);
-                if (!answer.write(Arrays.copyOfRange(bytes, offset, offset + length))) {
-                    // This throws the reason if the account may transfer no more.
-                    transfer.answered();
-                    throw ProblemException.of(ErrorCode.UNAVAILABLE, "The client is gone or has stopped reading.");
-                }
-                pace.count(Pace.clientNanos(transfer) - began, length);
+        Download(RoutingContext routing, Map<String, String> headers) {
+            this.routing = routing;
+            this.headers = headers;
+            this.transfer = Transfer.of(routing);
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            if (!hasBegun()) {
+                transfer.answered();
+                answer = new StreamedAnswer(routing, headers);
             }
-        };
+            long began = Pace.clientNanos(transfer);
+            if (!answer.write(Arrays.copyOfRange(bytes, offset, offset + length))) {
+                // This throws the reason if the account may transfer no more.
+                transfer.answered();
+                throw ProblemException.of(ErrorCode.UNAVAILABLE, "The client is gone or has stopped reading.");
+            }
+            pace.count(Pace.clientNanos(transfer) - began, length);
+        }
+
+        boolean hasBegun() {
+            return answer != null;
+        }
+
+        void end() {
+            answer.end(new byte[0]);
+        }
+
+        void cutUnlessEnded() {
+            if (hasBegun()) {
+                answer.close();
+            }
+        }
     }
 }

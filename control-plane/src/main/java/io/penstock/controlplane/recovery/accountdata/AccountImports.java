@@ -59,7 +59,7 @@ class AccountImports {
         this.opened = opened;
     }
 
-    /** If the import stops early, the problem's parameter {@code streams} says what it has done. */
+    /** Unless every stream arrives, the problem's parameter {@code streams} says what it has done. */
     AccountImport run(String orgId, ImportRules.Target target, InputStream upload) {
         String account = target.account();
         ExportReader file = open(upload);
@@ -74,6 +74,7 @@ class AccountImports {
         ImportReport report = new ImportReport(manifest);
         try {
             importAll(account, file, rules, report);
+            report.requireComplete();
         } catch (ProblemException stopped) {
             audit(account, manifest, report, stopped.getMessage());
             throw stopped.param("streams", report.view().streams());
@@ -182,7 +183,7 @@ class AccountImports {
         opened.fire(new StreamOpened(account, name, false));
     }
 
-    /** @param stopped why the import ended early, or null */
+    /** @param stopped why the import is incomplete, or null */
     private void audit(String account, Manifest manifest, ImportReport report, String stopped) {
         Map<String, Object> details = report.counts();
         details.put("export", manifest.id());
@@ -191,7 +192,7 @@ class AccountImports {
         }
         String path = "/v1/accounts/" + account;
         caller.onResource(account, scope -> {
-            if (stopped == null && report.view().complete()) {
+            if (stopped == null) {
                 audit.success(scope, "account.imported", path, details);
             } else {
                 audit.failure(scope, "account.imported", path, details);

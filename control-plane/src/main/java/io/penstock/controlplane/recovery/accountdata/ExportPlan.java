@@ -158,6 +158,9 @@ final class ExportPlan {
 
     /** The configuration that the file has for a part, given the stream as it is now. */
     ObjectNode config(Part part, Found present) {
+        if (present.info().isSuperseded() && !part.stream().isSuperseded()) {
+            throw ProblemException.conflict("It has failed over since the export began. Export again.");
+        }
         ObjectNode config =
                 PortableConfig.of(present.info().config(), part.entry().name());
         PortableConfig.localOrigins(config).forEach(origin -> origin.put("name", exportedName(origin)));

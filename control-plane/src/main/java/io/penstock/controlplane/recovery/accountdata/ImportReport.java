@@ -3,6 +3,8 @@ package io.penstock.controlplane.recovery.accountdata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.recovery.accountdata.AccountDataResource.AccountImport;
 import io.penstock.controlplane.recovery.accountdata.AccountDataResource.ImportedStream;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,8 +53,21 @@ final class ImportReport {
         return new TreeMap<>(counts);
     }
 
+    /** Scripts take any 200 for success, so an import that lacks a stream is an error. */
+    void requireComplete() {
+        List<ImportedStream> lacking = streams.values().stream()
+                .filter(stream -> stream.reason() != null)
+                .toList();
+        if (!lacking.isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Not imported: " + lacking.getFirst().name()
+                            + (lacking.size() > 1 ? " and " + (lacking.size() - 1) + " more" : "")
+                            + ". Remove the causes, then import the same file again.");
+        }
+    }
+
     AccountImport view() {
-        List<String> there = List.of(Result.IMPORTED.code(), Result.ALREADY_IMPORTED.code());
-        return new AccountImport(there.containsAll(counts().keySet()), List.copyOf(streams.values()));
+        return new AccountImport(List.copyOf(streams.values()));
     }
 }

@@ -9,6 +9,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.message.Slots;
 import io.penstock.controlplane.streams.message.StreamedAnswer;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -75,7 +76,7 @@ public class SnapshotDownloadResource {
         if (!row.isTaken()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a snapshot that is ready can be downloaded.");
         }
-        slots.run(Slots.Kind.TRANSFER, row.orgId, () -> {
+        slots.runInTurn(Slots.Kind.TRANSFER, row.orgId, Transfer.of(routing), () -> {
             SnapshotStorage.Archive archive = storage.open(row.place(), row.secrets());
             access.require(account, (scope, _) -> {
                 audit.success(

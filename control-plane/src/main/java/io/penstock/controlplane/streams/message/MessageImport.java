@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** Fits the messages of one import to their stream, and notes the headers that it leaves out. Not thread-safe. */
 final class MessageImport {
@@ -24,6 +25,9 @@ final class MessageImport {
             Pattern.CASE_INSENSITIVE);
 
     private static final int MAX_DROPPED_NAMES = 32;
+
+    /** A stream refuses a larger header block. */
+    private static final int MAX_HEADER_BYTES = 65_535;
 
     private final StreamAccess.Found stream;
     private final List<SubjectMapping> mappings;
@@ -84,6 +88,13 @@ final class MessageImport {
             dropped.add(header.substring(0, Math.min(header.length(), 100)));
         }
         return drops;
+    }
+
+    /** The size, with headers, up to which no limit refuses a message. */
+    long safeMessageBytes() {
+        return LongStream.of(maxPayloadBytes, stream.info().maxMsgSize())
+                .filter(limit -> limit > 0)
+                .reduce(MAX_HEADER_BYTES, Math::min);
     }
 
     List<String> droppedHeaders() {

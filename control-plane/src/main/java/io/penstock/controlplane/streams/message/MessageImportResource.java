@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -44,6 +44,7 @@ public class MessageImportResource {
     private final AccountViews accounts;
     private final StreamAccess streams;
     private final Messaging messaging;
+    private final JetStream jetStream;
     private final Commands commands;
     private final Slots slots;
     private final RoutingContext routing;
@@ -53,6 +54,7 @@ public class MessageImportResource {
             AccountViews accounts,
             StreamAccess streams,
             Messaging messaging,
+            JetStream jetStream,
             Commands commands,
             Slots slots,
             RoutingContext routing) {
@@ -60,6 +62,7 @@ public class MessageImportResource {
         this.accounts = accounts;
         this.streams = streams;
         this.messaging = messaging;
+        this.jetStream = jetStream;
         this.commands = commands;
         this.slots = slots;
         this.routing = routing;
@@ -102,7 +105,8 @@ public class MessageImportResource {
                 account,
                 (_, row) -> new MessageImport(
                         found, accounts.mappings(row), accounts.limits(row).payloadBytes(), prefix));
-        return slots.in(Slots.Kind.IMPORT, access.require(account).orgId(), () -> {
+        long maxPipelinedBytes = knowsProducers(found) ? fitting.safeMessageBytes() : 0;
+        return slots.inTurn(Slots.Kind.IMPORT, access.require(account).orgId(), Transfer.of(routing), () -> {
             MessageDigest digest = sha256();
             digest.update((first + " " + prefix).getBytes(StandardCharsets.UTF_8));
             var entries = ImportFile.read(new DigestInputStream(content, digest), fitting::prepare);
@@ -120,7 +124,7 @@ public class MessageImportResource {
                                     entries.get(first).line(),
                                     first);
                         }
-                        return publish(account, entries, first, fitting.droppedHeaders());
+                        return publish(account, entries, first, maxPipelinedBytes, fitting.droppedHeaders());
                     })
                     .audited(
                             account,
@@ -137,29 +141,39 @@ public class MessageImportResource {
         });
     }
 
-    /** Each message waits for its acknowledgement, so that a failure leaves no gap and has an exact place. */
+    private boolean knowsProducers(StreamAccess.Found stream) {
+        return jetStream
+                .ensure(stream.account(), "STREAM.STATUS." + stream.name(), null)
+                .path("producer_headers")
+                .asBoolean();
+    }
+
     private MessageImportResult publish(
-            String account, List<ImportFile.Entry<Messaging.Outgoing>> entries, int first, List<String> dropped) {
-        Transfer transfer = Transfer.of(routing);
-        int duplicates = 0;
-        for (int next = first; next < entries.size(); next++) {
-            try {
-                transfer.countMessage();
-                JsonNode ack = messaging
-                        .store(account, entries.get(next).message())
-                        .orElseThrow(() -> ProblemException.of(ErrorCode.UNAVAILABLE, "The stream has no leader."));
-                duplicates += ack.path("duplicate").asBoolean() ? 1 : 0;
-            } catch (ProblemException failure) {
-                String doubt = failure.code().status() >= 500 ? " That line's message may be stored." : "";
-                throw stopped(
-                                failure.code(),
-                                failure.getMessage() + doubt,
-                                entries.get(next).line(),
-                                next)
-                        .param("duplicates", duplicates);
-            }
+            String account,
+            List<ImportFile.Entry<Messaging.Outgoing>> entries,
+            int first,
+            long maxPipelinedBytes,
+            List<String> dropped) {
+        List<Messaging.Outgoing> messages =
+                entries.stream().skip(first).map(ImportFile.Entry::message).toList();
+        ImportPublisher publisher = new ImportPublisher(messaging, account, messages, maxPipelinedBytes);
+        try {
+            publisher.run(Transfer.of(routing)::countMessage);
+        } catch (ProblemException failure) {
+            int next = first + publisher.done();
+            String doubt = switch (publisher.inDoubt()) {
+                case 0 -> "";
+                case 1 -> " That line's message may be stored.";
+                default -> " Up to " + publisher.inDoubt() + " messages from that line on may be stored.";
+            };
+            throw stopped(
+                            failure.code(),
+                            failure.getMessage() + doubt,
+                            entries.get(next).line(),
+                            next)
+                    .param("duplicates", publisher.duplicates());
         }
-        return new MessageImportResult(entries.size() - first - duplicates, duplicates, dropped);
+        return new MessageImportResult(messages.size() - publisher.duplicates(), publisher.duplicates(), dropped);
     }
 
     /** The code is never a retryable one, because the same call would store the earlier messages again. */

@@ -19,6 +19,7 @@ import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.ext.web.RoutingContext;
@@ -196,7 +197,7 @@ public class StreamMessagesResource {
         String[] cursor = window.after() == null ? null : window.after().split(" ", 2);
         long from = cursor == null ? start(query, wanted) : Long.parseLong(cursor[0]);
         long to = cursor == null ? found.info().lastSeq() : Long.parseLong(cursor[1]);
-        slots.run(Slots.Kind.EXPORT, org(account), () -> {
+        slots.runInTurn(Slots.Kind.EXPORT, org(account), Transfer.of(routing), () -> {
             MessageExports.Part part =
                     exports.build(query, new Browser.Range(from, to, rows, Integer.MAX_VALUE), format, cursor == null);
             audit(query, uri, format, part);

@@ -111,8 +111,9 @@ public class ObjectContentResource {
                 size,
                 createOnly);
         String org = access.require(account).orgId();
-        return slots.in(
-                Slots.Kind.TRANSFER, org, () -> ObjectItems.view(uploads.store(upload, content, Transfer.of(routing))));
+        Transfer transfer = Transfer.of(routing);
+        return slots.inTurn(
+                Slots.Kind.TRANSFER, org, transfer, () -> ObjectItems.view(uploads.store(upload, content, transfer)));
     }
 
     @GET
@@ -135,7 +136,7 @@ public class ObjectContentResource {
                     String name) {
         String wanted = name == null ? item : name;
         String org = access.require(account).orgId();
-        slots.run(Slots.Kind.TRANSFER, org, () -> {
+        slots.runInTurn(Slots.Kind.TRANSFER, org, Transfer.of(routing), () -> {
             ObjectDownload download = open(account, bucket, wanted, true);
             byte[] first = download.nextPiece();
             access.require(account, (scope, row) -> {

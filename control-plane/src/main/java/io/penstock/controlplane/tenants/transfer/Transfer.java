@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.transfer;
 
+import io.penstock.controlplane.platform.web.Cuts;
+import io.penstock.controlplane.tenants.transfer.TransferMeter.Body;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.vertx.ext.web.RoutingContext;
@@ -11,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** One call that reads or writes payloads. Its bodies are counted as they pass. Only {@link #countAnswer} leaves the request's thread. */
+/**
+ * One call that reads or writes payloads. Its bodies are counted as they pass. Used by the request's thread, but for
+ * {@link #countAnswer}, {@link #bytes} and {@link #displace}.
+ */
 public final class Transfer {
     private static final String KEY = "penstock.transfer";
 
@@ -26,7 +31,10 @@ public final class Transfer {
     private final Supplier<TransferTerms> current;
     private final boolean upload;
     private final AtomicLong answerBytes = new AtomicLong();
+    private final AtomicLong requestBytes = new AtomicLong();
     private volatile TransferTerms terms;
+    private volatile boolean awaitsUpload;
+    private volatile boolean displaced;
     private long checkedNanos = System.nanoTime();
     private long pausedNanos;
 
@@ -48,7 +56,7 @@ public final class Transfer {
         if (terms.refusal() != null) {
             throw terms.refusal();
         }
-        long wait = meter.count(terms, upload, 0, 0);
+        long wait = meter.countCalls(terms, upload, 0);
         if (wait > LONGEST_ADMISSION.toNanos()) {
             long seconds = Duration.ofNanos(wait).toSeconds();
             throw ProblemException.of(
@@ -56,7 +64,7 @@ public final class Transfer {
                             "The account's transfers are above its rate limit. Wait " + seconds + " s.")
                     .header("Retry-After", Long.toString(seconds));
         }
-        LockSupport.parkNanos(meter.count(terms, upload, 0, 1));
+        LockSupport.parkNanos(meter.countCalls(terms, upload, 1));
         routing.put(KEY, this);
         var _ = routing.addEndHandler(_ -> countAnswer());
     }
@@ -68,7 +76,7 @@ public final class Transfer {
 
     /** For a call that publishes many messages: counts one, and waits for the rate. Throws as {@link #answered} does. */
     public void countMessage() {
-        pause(meter.count(terms, upload, 0, 1));
+        pause(meter.countCalls(terms, upload, 1));
     }
 
     /** How long the rate has held this transfer back. */
@@ -76,25 +84,49 @@ public final class Transfer {
         return pausedNanos;
     }
 
+    /** What both bodies have moved so far. */
+    public long bytes() {
+        return requestBytes.get() + answerBytes.get();
+    }
+
+    /** Makes the transfer end soon, because another call needs its slot. A stalled upload can only be cut. */
+    public void displace() {
+        displaced = true;
+        if (awaitsUpload) {
+            Cuts.cut(routing.request());
+        }
+    }
+
     private long countAnswer() {
         long written = routing.response().bytesWritten();
-        return meter.count(terms, upload, Math.max(0, written - answerBytes.getAndAccumulate(written, Math::max)), 0);
+        return meter.countBytes(
+                terms, upload, Body.ANSWER, Math.max(0, written - answerBytes.getAndAccumulate(written, Math::max)));
     }
 
     InputStream counted(InputStream body) {
         return new FilterInputStream(body) {
             @Override
             public int read() throws IOException {
-                int next = in.read();
-                pause(meter.count(terms, upload, next < 0 ? 0 : 1, 0));
-                return next;
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
             }
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                int read = in.read(bytes, offset, length);
+                int read;
+                awaitsUpload = true;
+                try {
+                    requireSlot();
+                    read = in.read(bytes, offset, length);
+                } catch (IOException cut) {
+                    requireSlot();
+                    throw cut;
+                } finally {
+                    awaitsUpload = false;
+                }
                 if (read > 0) {
-                    pause(meter.count(terms, upload, read, 0));
+                    requestBytes.addAndGet(read);
+                    pause(meter.countBytes(terms, upload, Body.REQUEST, read));
                 }
                 return read;
             }
@@ -108,12 +140,20 @@ public final class Transfer {
         for (long left = nanos; left > 0 && !routing.response().closed(); ) {
             LockSupport.parkNanos(Math.min(left, BETWEEN_CHECKS.toNanos()));
             check();
-            left = Math.min(nanos - (System.nanoTime() - began), meter.count(terms, upload, 0, 0));
+            left = Math.min(nanos - (System.nanoTime() - began), meter.countCalls(terms, upload, 0));
         }
         pausedNanos += System.nanoTime() - began;
     }
 
+    private void requireSlot() {
+        if (displaced) {
+            throw ProblemException.of(
+                    ErrorCode.UNAVAILABLE, "The service is busy, and has ended this slow transfer to let another run.");
+        }
+    }
+
     private void check() {
+        requireSlot();
         if (System.nanoTime() - checkedNanos >= BETWEEN_CHECKS.toNanos()) {
             terms = current.get();
             checkedNanos = System.nanoTime();

@@ -7,6 +7,7 @@ import io.penstock.controlplane.tenants.plan.Pool;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Priorities;
 import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ResourceInfo;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 
 /** Makes a {@link Transfer} of every call that reads or writes payloads, which it knows by their permission. Runs after the other gates. */
@@ -30,20 +31,21 @@ public class TransferGate {
     }
 
     @ServerRequestFilter(priority = Priorities.USER + 200)
-    public void pass(ContainerRequestContext context, RoutingContext routing) {
+    public void pass(ContainerRequestContext context, RoutingContext routing, ResourceInfo resource) {
         Permission permission = request.permissionOrNull();
         if (!covers(context.getMethod(), permission)) {
             return;
         }
         String account = context.getUriInfo().getPathParameters().getFirst("account");
         boolean upload = permission.changes();
+        boolean whole = resource.getResourceClass().isAnnotationPresent(WholeAccount.class);
         Transfer transfer = new Transfer(
                 routing,
                 meter,
                 () -> access.require(
                         account,
                         permission,
-                        (scope, row) -> TransferTerms.of(row, pool.entitlement(scope.orgId()), upload)),
+                        (scope, row) -> TransferTerms.of(row, pool.entitlement(scope.orgId()), upload, whole)),
                 upload);
         transfer.begin();
         if (upload) {

@@ -32,14 +32,25 @@ public class TransferMeter {
     private static final int ACCOUNTS_PER_REPORT = 500;
     private static final long FORGET_AFTER_MILLIS = Duration.ofDays(1).toMillis();
     private static final List<String> UNUSED_FIELDS =
-            List.of("in_bytes", "in_msgs", "out_bytes", "out_msgs", "storage_byte_seconds", "connections");
+            List.of("in_msgs", "out_msgs", "storage_byte_seconds", "connections");
+
+    /** The body that bytes belong to. */
+    enum Body {
+        REQUEST,
+        ANSWER
+    }
 
     private static final class Counter {
         final long since = System.currentTimeMillis();
         final Debt uploads = new Debt();
         final Debt downloads = new Debt();
         final Debt calls = new Debt();
+
+        /** All bytes, with the two kinds below. */
         long bytes;
+
+        long ingress;
+        long egress;
         long reported;
 
         /** The last report that had this account. Accounts take turns when not all fit into one. */
@@ -64,8 +75,17 @@ public class TransferMeter {
         this.ids = ids;
     }
 
-    /** Counts bytes and calls, and returns the nanoseconds until the account may go on in this direction. */
-    synchronized long count(TransferTerms terms, boolean upload, long bytes, int calls) {
+    /** Counts bytes, and returns the nanoseconds until the account may go on in this direction. */
+    long countBytes(TransferTerms terms, boolean upload, Body body, long bytes) {
+        return count(terms, upload, body, bytes, 0);
+    }
+
+    /** As {@link #countBytes}, for calls. */
+    long countCalls(TransferTerms terms, boolean upload, int calls) {
+        return count(terms, upload, Body.REQUEST, 0, calls);
+    }
+
+    private synchronized long count(TransferTerms terms, boolean upload, Body body, long bytes, int calls) {
         if (terms.publicKey() == null) {
             return 0;
         }
@@ -74,6 +94,12 @@ public class TransferMeter {
             counter.from = System.currentTimeMillis();
         }
         counter.bytes += bytes;
+        if (terms.asClient()) {
+            switch (body) {
+                case REQUEST -> counter.ingress += bytes;
+                case ANSWER -> counter.egress += bytes;
+            }
+        }
         long now = System.nanoTime();
         return upload
                 ? Math.max(
@@ -141,7 +167,9 @@ public class TransferMeter {
                             .put("account", entry.getKey())
                             .put("since", counter.since)
                             .put("from", counter.from)
-                            .put("rest_bytes", counter.bytes);
+                            .put("in_bytes", counter.ingress)
+                            .put("out_bytes", counter.egress)
+                            .put("rest_bytes", counter.bytes - counter.ingress - counter.egress);
                     UNUSED_FIELDS.forEach(field -> account.put(field, 0));
                     counter.reportedIn = sequence;
                     sent.put(counter, counter.bytes);

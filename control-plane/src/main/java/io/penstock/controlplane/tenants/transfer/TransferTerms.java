@@ -12,26 +12,31 @@ import io.penstock.support.problem.ProblemException;
  *
  * @param publicKey null until the broker has the account
  * @param bytesPerSecond -1 is unlimited, as for {@code callsPerSecond}
+ * @param asClient whether the bytes count as ingress and egress; see {@link WholeAccount}
  * @param refusal null when the transfer may go on
  */
-record TransferTerms(String publicKey, long bytesPerSecond, long callsPerSecond, ProblemException refusal) {
+record TransferTerms(
+        String publicKey, long bytesPerSecond, long callsPerSecond, boolean asClient, ProblemException refusal) {
     /** An account whose clients are disconnected can still look at its data, but cannot move it in bulk. */
     static final long DISCONNECTED_BYTES_PER_SECOND = 100 << 10;
 
-    static TransferTerms of(AccountEntity account, Entitlement entitlement, boolean upload) {
+    static TransferTerms of(AccountEntity account, Entitlement entitlement, boolean upload, boolean wholeAccount) {
         RateLimits rates = account.effectiveRateLimits();
         long bytes = rates.bytes();
         if (!upload) {
             bytes = lower(bytes, Entitlement.egressRate(entitlement.limits()));
         }
-        if (Restriction.STOP_ALL.isNamedBy(account.restriction)) {
+        boolean disconnected = Restriction.STOP_ALL.isNamedBy(account.restriction);
+        if (disconnected) {
             bytes = lower(bytes, DISCONNECTED_BYTES_PER_SECOND);
         }
+        boolean asClient = wholeAccount && entitlement.transfersStopped() && !disconnected;
         return new TransferTerms(
                 account.publicKey,
                 bytes,
                 upload ? rates.messages() : RateLimits.UNLIMITED,
-                refusal(account.restriction, entitlement, upload));
+                asClient,
+                refusal(account.restriction, entitlement, upload, asClient));
     }
 
     private static long lower(long one, long other) {
@@ -40,7 +45,8 @@ record TransferTerms(String publicKey, long bytesPerSecond, long callsPerSecond,
                 : Math.min(one, other);
     }
 
-    private static ProblemException refusal(String restriction, Entitlement entitlement, boolean upload) {
+    private static ProblemException refusal(
+            String restriction, Entitlement entitlement, boolean upload, boolean asClient) {
         if (entitlement.standing().byStaff()) {
             return ProblemException.of(
                             ErrorCode.ACCOUNT_SUSPENDED,
@@ -48,12 +54,13 @@ record TransferTerms(String publicKey, long bytesPerSecond, long callsPerSecond,
                                     + " written. Its data is kept. Contact support.")
                     .param("reason", entitlement.standing().reason());
         }
-        if (entitlement.transfersStopped()) {
+        if (entitlement.transfersStopped() && !asClient) {
+            String client = Restriction.STOP_ALL.isNamedBy(restriction) ? "Wait" : "Use a NATS client, wait";
             return ProblemException.of(
                             ErrorCode.PLAN_LIMIT_EXCEEDED,
                             "This month's REST transfers of the "
-                                    + entitlement.plan().name() + " plan are used up. Use a"
-                                    + " NATS client, wait for the next month, or move to a larger plan.")
+                                    + entitlement.plan().name() + " plan are used up. " + client
+                                    + " for the next month, or move to a larger plan.")
                     .param("limit", "rest_bytes")
                     .param("plan", entitlement.plan().key());
         }

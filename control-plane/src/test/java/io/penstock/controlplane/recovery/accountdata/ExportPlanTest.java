@@ -45,6 +45,15 @@ class ExportPlanTest {
     }
 
     @Test
+    void aStreamThatFailsOverBeforeItsTurnFailsTheExport() {
+        ExportPlan plan = new ExportPlan(account(stream("name:'A'"), STANDBY), ALL);
+        Found superseded = info("state:{},config:{name:'A'},superseded_by:{stream:'A_us'}");
+
+        assertThatThrownBy(() -> plan.config(plan.parts().getFirst(), superseded))
+                .hasMessageContaining("failed over");
+    }
+
+    @Test
     void foldersDifferOnEveryFileSystem() {
         Inventory names = account(stream("name:'A:'"), stream("name:'A_'"), stream("name:'a_'"));
 
