@@ -224,6 +224,15 @@ class SharingTest extends ApiTest {
         Await.until(
                 Duration.ofSeconds(60),
                 () -> importer.api().get(offer).text("subject").equals("two.>") ? offer : null);
+        // With the old subject beside the new activation, the importer's claims could not be signed.
+        until(importer, 0);
+        String path = "/v1/imports/" + imported.text("id");
+        assertThat(importer.api().get(path).text("state")).isEqualTo("broken");
+        assertThat(importer.api()
+                        .patch(path, Map.of("subject", "two.>"), "If-Match", "*")
+                        .text("state"))
+                .isEqualTo("active");
+        until(importer, 1);
 
         Answer declined = importer.api().post(offer + "/actions/decline", Map.of());
         assertThat(declined.text("state")).isEqualTo("declined");

@@ -320,7 +320,7 @@ public class Imports {
         Instant now = clock.instant();
         Instant end = share == null ? row.expiresAt : share.expiresAt;
         if (row.shareId != null) {
-            state = share == null
+            state = share == null || !(share.covers(row) || share.isOver(now))
                     ? "broken"
                     : share.isOver(now) ? "revoked" : "accepted".equals(share.state) ? "active" : "pending";
         } else if (end != null && !end.isAfter(now)) {

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
@@ -72,6 +73,11 @@ public class ShareEntity extends TenantEntity {
     public Instant createdAt;
 
     public Instant updatedAt;
+
+    /** False once the export has moved to a subject that leaves the import's out. */
+    boolean covers(ImportEntity row) {
+        return SubjectPatterns.isWithin(row.subject, subject);
+    }
 
     boolean isOver(Instant now) {
         return "revoked".equals(state) || (expiresAt != null && !expiresAt.isAfter(now));

@@ -53,7 +53,10 @@ public class SharingClaims {
         return out;
     }
 
-    /** Imports whose share is not accepted, taken back or gone are left out. */
+    /**
+     * Imports whose share is not accepted, taken back or gone are left out. So are those that it no longer covers, for which
+     * account-service would refuse the whole account.
+     */
     public ArrayNode imports(String accountId) {
         List<ImportEntity> rows = sharing.imports(accountId);
         Map<String, ShareEntity> used = shares.byId(
@@ -61,7 +64,7 @@ public class SharingClaims {
         ArrayNode out = json.createArrayNode();
         for (ImportEntity row : rows) {
             ShareEntity share = row.shareId == null ? null : used.get(row.shareId);
-            if (row.shareId != null && (share == null || !"accepted".equals(share.state))) {
+            if (row.shareId != null && (share == null || !"accepted".equals(share.state) || !share.covers(row))) {
                 continue;
             }
             ObjectNode one = out.addObject();
