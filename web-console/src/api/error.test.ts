@@ -49,3 +49,15 @@ it('puts the reason of a nested field at the control of its top-level field', ()
     origin: 'mirror.name is wrong',
   });
 });
+
+it('gives the console’s remedy for something deleted, and support the API’s', () => {
+  const detail = 'It is deleted. POST /v1/accounts/a/streams/S/actions/restore brings it back.';
+  const gone = fromProblem(410, { code: 'deleted_recoverable', detail }, null);
+  expect(gone.message).toBe('It is deleted. Restore it under Settings, Deleted streams and buckets.');
+  expect(gone.forSupport).toContain(detail);
+  const account = { code: 'deleted_recoverable', detail: 'The account is deleted. POST it.' } as const;
+  expect(fromProblem(410, account, null).message).toBe('The account is deleted. Restore it in its Settings.');
+  const taken = { code: 'already_exists', detail: 'Taken.' } as const;
+  expect(fromProblem(409, taken, null).message).toBe('Taken.');
+  expect(fromProblem(409, { ...taken, params: { recoverable: true } }, null).message).toMatch(/good under Settings/);
+});

@@ -53,11 +53,24 @@ export class ApiError extends Error {
   }
 }
 
+const DELETED_LIST = 'under Settings, Deleted streams and buckets';
+
+/** The API's remedies for something deleted are REST calls. These name the console's own. */
+function consoleRemedy(problem: Partial<Problem> | null): string | null {
+  if (problem?.code === 'already_exists' && problem.params?.recoverable === true) {
+    return `A deleted stream or bucket keeps this name. Choose another one, or restore it or delete it for good ${DELETED_LIST}.`;
+  }
+  if (problem?.code !== 'deleted_recoverable') return null;
+  return problem.detail?.startsWith('The account')
+    ? 'The account is deleted. Restore it in its Settings.'
+    : `It is deleted. Restore it ${DELETED_LIST}.`;
+}
+
 export function fromProblem(status: number, problem: Partial<Problem> | null, requestId: string | null): ApiError {
   return new ApiError(
     status,
     problem?.code ?? `http_${status}`,
-    problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`,
+    consoleRemedy(problem) ?? problem?.detail ?? problem?.title ?? `The control plane answered ${status} without saying why.`,
     problem?.request_id ?? requestId,
     new Date(),
     problem?.retryable ?? status >= 500,

@@ -64,7 +64,7 @@ function Allowances({ plan, preview }: { plan: Plan; preview: SubscriptionPrevie
                 <SumRow
                   key={meter}
                   label={meterName(meter)}
-                  value={`${roundedQuantity(part.included)} of ${decimalText(included)} ${unit}`}
+                  value={`${Number(part.included) < 10 ? roundedQuantity(part.included) : decimalText(part.included, 0)} of ${decimalText(included)} ${unit}`}
                 />
               )
             );

@@ -8,7 +8,11 @@ const PLAN = `/orgs/${IDS.org}/billing/plan`;
 
 it('returns from the billing details to an upgrade that says what is billed and included', async () => {
   const { api, user, state } = renderApp(PLAN);
-  api.amend('GET', /preview$/, { billed_later: true, allowances: [{ meter: 'egress_bytes', included: '2.932' }] });
+  const allowances = [
+    { meter: 'egress_bytes', included: '2.932' },
+    { meter: 'storage_byte_seconds', included: '16.063' },
+  ];
+  api.amend('GET', /preview$/, { billed_later: true, allowances });
   api.amend('GET', /preview$/, { blockers: ['Details are needed.'] }, () => !state.billing.profile.complete);
   await user.click(await screen.findByText('Change to Developer'));
   await user.click(await screen.findByText('Enter billing details'));
@@ -16,6 +20,7 @@ it('returns from the billing details to an upgrade that says what is billed and 
   await user.click(screen.getByText('Save and continue'));
   await screen.findByText(/^No invoice or charge comes now/);
   expect(screen.getByText(/^2\.932 of [\d,]+ GB$/)).toBeTruthy();
+  expect(screen.getByText(/^16 of [\d,]+ GB-month$/)).toBeTruthy();
   expect(screen.queryByText(/You get an invoice/)).toBeNull();
 });
 

@@ -8,7 +8,7 @@ import { FindingMark, useWorstWarning } from '../frame/FindingMark';
 import { useDenied } from '../frame/permissions';
 import type { BucketKind } from './bucket-model';
 import { durationShort, parseDuration } from '../lib/duration';
-import { bytes, count, exactBytes, plural } from '../lib/format';
+import { bytes, bytesBeside, count, exactBytes, plural } from '../lib/format';
 import { leaderless } from '../lib/quorum';
 import { Button, ButtonLink } from '../ui/Button';
 import { Command } from '../ui/Copy';
@@ -95,7 +95,7 @@ function bucketColumns(account: string, kind: BucketKind): Column<Bucket>[] {
         <>
           <Held cluster={bucket.cluster}>
             <Exact
-              value={bytes(bucket.bytes)}
+              value={bucket.max_bytes > 0 ? bytesBeside(bucket.bytes, bucket.max_bytes) : bytes(bucket.bytes)}
               exact={exactBytes(bucket.bytes)}
               className={bucket.bytes ? '' : 'ink3'}
             />

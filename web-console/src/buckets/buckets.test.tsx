@@ -22,6 +22,13 @@ it('creates the bucket that the form shows', async () => {
   await expect.poll(() => state.access.kv.get('flags')?.bucket.managed_fields).toEqual(['num_replicas']);
 });
 
+it('lists a bucket’s size in the units of its limit', async () => {
+  const state = freightState();
+  Object.assign(state.access.kv.get('settings')?.bucket ?? {}, { bytes: 150_000_000, max_bytes: 200_000_000 });
+  renderApp(`${A}/kv`, state);
+  expect((await screen.findByRole('row', { name: /settings/ })).textContent).toMatch(/150 MB.* of 200 MB/);
+});
+
 it('browses keys, and saves a value from the revision that was seen', async () => {
   const { state, user } = renderApp(`${A}/kv/settings`, freightState());
   await user.click(await screen.findByRole('button', { name: 'limits.daily' }));

@@ -41,6 +41,9 @@ export function PasswordDialog({ issued: { user, issuance }, password, account, 
         <dt>Expires</dt>
         <dd>{issuance.expires_at ? dateTime(issuance.expires_at, zone) : 'never'}</dd>
       </dl>
+      <p className="small ink2">
+        The JavaScript and Rust clients ignore a password in the URL. Give it to them as a token.
+      </p>
     </SecretDialog>
   );
 }

@@ -49,6 +49,7 @@ it('gives only a JWT for a key of one’s own', async () => {
 it('shows a password and its URL only when asked', async () => {
   const { user, ready } = await create('password');
   await within(ready).findByText(/:\/\/first-app:•+@/);
+  expect(ready.textContent).toContain('JavaScript and Rust clients ignore a password in the URL');
   expect(document.body.textContent).not.toContain('psw_');
   await user.click(within(ready).getByRole('button', { name: 'Show' }));
   expect(ready.textContent).toMatch(/:\/\/first-app:psw_\w+@/);

@@ -4,7 +4,7 @@ import { Area, AreaChart, CartesianGrid, ReferenceLine, Tooltip, XAxis, YAxis } 
 import { rate } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import type { ChartSpec } from './specs';
-import { binaryTicks, drawnLimit, highest, minuteOf, type Point, tickLabel, timeTicks } from './points';
+import { binaryTicks, drawnLimit, highest, minuteOf, type Point, rateTick, tickLabel, timeTicks } from './points';
 import { STROKES } from './strokes';
 
 const MOST_TICKS = 7;
@@ -47,7 +47,9 @@ function Plot({ points, spec }: { points: Point[]; spec: ChartSpec }) {
   const to = points.at(-1)?.time ?? 0;
   const limit = drawnLimit(points, spec.limit);
   const flat = highest(points, 'mean') === 0;
-  const ticks = spec.binary ? binaryTicks(Math.max(highest(points, 'mean'), limit ?? 0)) : null;
+  const top = Math.max(highest(points, 'mean'), limit ?? 0);
+  const ticks = spec.binary ? binaryTicks(top) : null;
+  const tickText = (value: number) => (spec.show === rate ? rateTick(value, top) : spec.show(value));
   return (
     <AreaChart
       responsive
@@ -74,7 +76,7 @@ function Plot({ points, spec }: { points: Point[]; spec: ChartSpec }) {
         tick={TICK}
         tickCount={4}
         allowDecimals={spec.show === rate}
-        tickFormatter={(value: number) => (value === 0 ? '0' : spec.show(value).replaceAll(' ', '\u00a0'))}
+        tickFormatter={(value: number) => (value === 0 ? '0' : tickText(value).replaceAll(' ', '\u00a0'))}
         {...(flat ? { domain: [0, 1], ticks: [0] } : ticks ? { domain: [0, Math.max(...ticks)], ticks } : {})}
       />
       <Tooltip

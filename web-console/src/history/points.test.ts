@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { MetricHistory } from './api';
 import { periodIn } from './period';
-import { drawnLimit, pointsOf, tickLabel, timeTicks } from './points';
+import { drawnLimit, pointsOf, rateTick, tickLabel, timeTicks } from './points';
 import { trafficChart } from './specs';
 
 const FROM = Date.parse('2026-12-01T23:00:00Z');
@@ -41,4 +41,9 @@ it('ignores a period in the address that it cannot read', () => {
     undefined,
     { range: '7d' },
   ]);
+});
+
+it('labels an axis of rates in one unit', () => {
+  expect([0.06, 0.12, 0.18].map((tick) => rateTick(tick, 0.17))).toEqual(['3.6/min', '7.2/min', '10.8/min']);
+  expect([0.45, 13.5, 1500].map((tick) => rateTick(tick, 1400))).toEqual(['0.45/s', '13.5/s', '1,500/s']);
 });

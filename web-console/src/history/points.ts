@@ -1,4 +1,4 @@
-import { dateTime, type Zone } from '../lib/format';
+import { dateTime, rate, type Zone } from '../lib/format';
 import type { MetricHistory } from './api';
 import type { ChartSpec } from './specs';
 
@@ -54,6 +54,12 @@ export function minuteOf(time: number, zone: Zone): string {
 export function tickLabel(time: number, length: number, zone: Zone): string {
   const text = minuteOf(time, zone);
   return length > 120 * HOUR || text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11);
+}
+
+/** The label of a tick on an axis of rates up to `top`, which decides the unit of all ticks. */
+export function rateTick(perSecond: number, top: number): string {
+  if (top < 1) return `${Number((perSecond * 60).toPrecision(3))}/min`;
+  return perSecond < 100 ? `${Number(perSecond.toPrecision(3))}/s` : rate(perSecond);
 }
 
 /** At most five ticks from zero to `top` or above, a power of two apart. */

@@ -126,7 +126,7 @@ export function ImportDialog({ account, stream, onClose }: Props) {
       ) : (
         <>
           <FileField chosen={chosen} onChoose={setChosen} />
-          <Field label="Subject prefix" optional help="With copy, a message of orders.eu goes to copy.orders.eu.">
+          <Field label="Subject prefix" optional help="The prefix “copy” turns orders.eu into copy.orders.eu.">
             {(id, described) => (
               <span className="input mono">
                 <input

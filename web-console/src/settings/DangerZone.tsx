@@ -49,7 +49,7 @@ export function DangerZone({ account, blocked }: { account: Account; blocked: st
             <ErrorLine error={asApiError(impact.error)} />
           ) : (
             <>
-              {impact.data?.warnings.join(' ')} {impact.data?.restorable_until ? `It can be restored until ${dateTime(impact.data.restorable_until, zone)}; until then its name stays taken.` : 'There is no undo.'}
+              Protected streams and buckets go with it. {impact.data?.warnings.join(' ')} {impact.data?.restorable_until ? `It can be restored until ${dateTime(impact.data.restorable_until, zone)}; until then its name stays taken.` : 'There is no undo.'}
             </>
           )
         }

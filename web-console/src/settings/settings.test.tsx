@@ -35,6 +35,7 @@ it('keeps the account while it is protected, deletes it with its counts, and res
   await user.click(screen.getByRole('button', { name: 'Delete account' }));
   const dialog = await screen.findByRole('dialog');
   expect(await within(dialog).findByText('Connections that are closed')).toBeTruthy();
+  expect(dialog.textContent).toContain('Protected streams and buckets go with it.');
   await user.type(within(dialog).getByLabelText(/to go on/), 'freight-prod');
   await user.click(within(dialog).getByRole('button', { name: 'Delete account' }));
   await user.click(await screen.findByRole('button', { name: 'Restore account' }));

@@ -1,5 +1,5 @@
 import { Menu } from '@mantine/core';
-import { IconPencil, IconSend, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
+import { IconCopy, IconPencil, IconSend, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useState } from 'react';
 import { useQuery } from '../api/use-query';
@@ -174,7 +174,14 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
               <IconPencil size={15} stroke={1.6} aria-hidden="true" />
               Edit
             </GuardedLink>
-            <MoreActions what="purge, delete" blocked={no}>
+            <MoreActions what="clone, purge, delete" blocked={no}>
+              <Menu.Item
+                className="menu-item"
+                onClick={() => void navigate({ to: '/accounts/$account/streams/~new', params: { account }, search: { clone: name } })}
+                leftSection={<IconCopy size={16} stroke={1.6} aria-hidden="true" />}
+              >
+                Clone stream
+              </Menu.Item>
               <Menu.Item
                 className="menu-item danger"
                 data-autofocus={noPurge ? undefined : true}

@@ -1,3 +1,4 @@
+import { screen } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { renderOrders } from '../../testing/render-app';
 import { fill, press, see, submit } from '../../testing/steps';
@@ -8,6 +9,13 @@ it('clones the settings of a stream without its subjects and messages', async ()
   await see('Its messages are not copied');
   await see('ORDERS_2', 'aside');
   expect(document.querySelector('aside')?.textContent).not.toMatch(/"sources"|Copies the messages|orders\.>/);
+});
+
+it('offers the clone among a stream’s actions', async () => {
+  const { user } = renderOrders('/streams/ORDERS');
+  await user.click(await screen.findByLabelText(/^More actions/));
+  await user.click(await screen.findByRole('menuitem', { name: 'Clone stream' }));
+  await see('Its messages are not copied');
 });
 
 it('hands pasted JSON to the API as it is, and shows its refusal', async () => {
