@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.ObjectStore;
 import io.nats.client.Options;
+import io.nats.client.api.StreamConfiguration;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -322,6 +324,51 @@ class RealStreamsTest extends ApiTest {
                         .status())
                 .isEqualTo(200);
         created(streams + "?replace_deleted=true", Map.of("name", "S", "max_bytes", 8_000_000_000L));
+    }
+
+    @Test
+    void anApplicationIsToldOfADeletedStreamAndCanFreeItsName() throws Exception {
+        JetStreamManagement app = client.jetStreamManagement();
+        StreamConfiguration declared =
+                StreamConfiguration.builder().name("S").subjects("s").build();
+        created(streams, Map.of("name", "S", "subjects", List.of("s")));
+        ask("s", "x");
+        api.delete(streams + "/S", "If-Match", "*");
+
+        assertThatThrownBy(() -> app.addStream(declared)).hasMessageContainingAll("S was deleted", "19040");
+        assertThatThrownBy(() -> app.updateStream(declared)).hasMessageContainingAll("S was deleted", "10059");
+        assertThatThrownBy(() -> app.deleteStream("S")).hasMessageContainingAll("S was deleted", "10059");
+        assertThat(app.getStreamNames()).isEmpty();
+        assertThat(api.post(streams + "/S/actions/restore", Map.of()).text("state.messages"))
+                .isEqualTo("1");
+        assertThat(app.getStreamInfo("S").getConfiguration().getSubjects()).containsExactly("s");
+
+        api.delete(streams + "/S", "If-Match", "*");
+        ask("$JS.API.STREAM.DELETE.S", "{\"permanent\":true}");
+        Await.until(
+                PATIENCE,
+                () -> api.get(tenant.accountPath() + "/deleted-streams")
+                                .body()
+                                .path("data")
+                                .isEmpty()
+                        ? "gone"
+                        : null);
+        app.addStream(declared);
+        assertThat(client.jetStream().publish("s", new byte[1]).getSeqno()).isOne();
+    }
+
+    @Test
+    void aSealedStreamGivesUpItsSubjectsWhileItIsDeleted() throws Exception {
+        created(streams, Map.of("name", "S", "subjects", List.of("s")));
+        ask("s", "x");
+        api.patch(streams + "/S", Map.of("sealed", true), "If-Match", "*");
+        api.delete(streams + "/S", "If-Match", "*");
+
+        created(streams, Map.of("name", "NEXT", "subjects", List.of("s")));
+        api.delete(streams + "/NEXT", "If-Match", "*");
+        Answer back = api.post(streams + "/S/actions/restore", Map.of());
+        assertThat(List.of(back.text("sealed"), back.text("subjects.0"), back.text("state.messages")))
+                .containsExactly("true", "s", "1");
     }
 
     @Test
