@@ -397,13 +397,10 @@ func TestAccDeletedBucketIsRestoredAndImported(t *testing.T) {
 	must(t, err)
 	_, err = client.Do(context.Background(), api.Call{Method: http.MethodDelete, Path: path, IfMatch: api.Text(object, "etag")})
 	must(t, err)
-	out := f.mustRun("plan", "-no-color")
-	if !strings.Contains(out, "penstock_kv_bucket.b will be created") || !strings.Contains(out, "penstock_restore") {
-		t.Errorf("the plan does not say that it can be restored:\n%s", out)
-	}
+	f.mustSay([]string{"plan"}, "The apply will fail here", "penstock_restore")
+	f.mustRefuse([]string{"apply", "-auto-approve"}, `"B" was deleted`, "replace_deleted = true")
 	_, err = client.Do(context.Background(), api.Call{Method: http.MethodPost, Path: path + "/actions/restore", Key: "restore-" + suffix})
 	must(t, err)
-	f.mustRun("state", "rm", "penstock_kv_bucket.b")
 	f.mustRun("import", "-no-color", "penstock_kv_bucket.b", account+"/B")
 	f.mustRun("apply", "-auto-approve", "-no-color")
 	if out := f.mustRun("plan", "-no-color"); !strings.Contains(out, "No changes") {
