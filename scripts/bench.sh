@@ -7,7 +7,7 @@ Usage: ./penstock bench NAME [ARGS]      NAME --help says what it measures, and 
 
 Measures whole processes, many of them beside a real nats-server. It needs a quiet machine.
 
-  throughput and latency   core js shapes cluster distance latency edge mqtt schemas connectors
+  throughput and latency   core js shapes reading cluster distance latency edge mqtt schemas connectors
   size and isolation       scale sizes large-stream archive memory neighbours fleet
   starts and recovery      start recovery catch-up restarts failover
   the services             tenants identities export billing console terraform
@@ -67,7 +67,7 @@ run_bench() {
 bench_release() {
   local usage="usage: ./penstock bench release [--scale FACTOR]
 
-The main cases of shapes and distance, with the last release in place of nats-server."
+The main cases of shapes, reading and distance, with the last release in place of nats-server."
   case ${1:-} in -h | --help) say "$usage"; return ;; esac
   . "$ROOT/tests/deploy/upgrade.sh"
   build_server
@@ -76,6 +76,7 @@ The main cases of shapes and distance, with the last release in place of nats-se
   # That build has no start-up caches, and without them the warm-up of three nodes can take a minute.
   export PENSTOCK_AOT=off PENSTOCK_JAVA_OPTS="-Dpenstock.noWarmUp=true ${PENSTOCK_JAVA_OPTS:-}"
   (run_bench shapes --only pubsub-128,pubsub-1k,request-reply --warm-ups 1 --rounds 3 "$@")
+  (run_bench reading --only replay,list-keys,put-object,get-object --rounds 3 "$@")
   (run_bench distance --release --only one,follower,eight,pipelined,large,mirror --warm-ups 2 --rounds 3 "$@")
 }
 

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -60,7 +59,7 @@ final class CoreCommand implements Callable<Integer> {
         String shape = " bench.core" + flags + " --size " + scenario.size() + " --msgs ";
         NatsBench subscribers = NatsBench.start(
                 cli, server.url(), "sub" + shape + scenario.messages() + " --clients " + scenario.subscribers());
-        awaitSubscribers(server);
+        awaitSubscribers();
         long cpu = server.cpuNanos();
         Figures published = NatsBench.start(cli, server.url(), "pub" + shape + scenario.messages() + " --clients 1")
                 .await();
@@ -71,10 +70,7 @@ final class CoreCommand implements Callable<Integer> {
     }
 
     /** The CLI says nothing when its subscriptions stand; both servers get the same generous moment. */
-    static void awaitSubscribers(ServerProcess server) {
-        long until = System.nanoTime() + 700_000_000L;
-        while (System.nanoTime() < until && !server.url().isEmpty()) {
-            LockSupport.parkNanos(50_000_000L);
-        }
+    static void awaitSubscribers() throws InterruptedException {
+        Thread.sleep(700);
     }
 }

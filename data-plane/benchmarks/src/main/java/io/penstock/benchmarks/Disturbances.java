@@ -115,24 +115,7 @@ final class Disturbances {
             tenant.publish(coldMessages(), COLD_MESSAGE_BYTES, number -> "cold.data")
                     .requireSuccess();
         }
-        // The server may remove a file meanwhile, which is no failure.
-        return Programs.run(
-                "find",
-                store.toString(),
-                "-ignore_readdir_race",
-                "-type",
-                "f",
-                "-size",
-                "+64k",
-                "-exec",
-                "dd",
-                "if=/dev/null",
-                "of={}",
-                "oflag=nocache",
-                "conv=nocreat,notrunc,fdatasync",
-                "count=0",
-                "status=none",
-                ";");
+        return Programs.evictFromPageCache(store);
     }
 
     private String coldRead() throws IOException, InterruptedException {

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             MqttCommand.class,
             LatencyCommand.class,
             ShapesCommand.class,
+            ReadingCommand.class,
             SizesCommand.class,
             NeighboursCommand.class,
             FleetCommand.class,

@@ -142,7 +142,7 @@ final class ShapesCommand implements Callable<Integer> {
     private Round requestReply(ServerProcess server) throws IOException, InterruptedException {
         NatsBench service = NatsBench.start(servers.cli(), server.url(), "service serve bench.service --size 128");
         try {
-            CoreCommand.awaitSubscribers(server);
+            CoreCommand.awaitSubscribers();
             return cli(server, "service request bench.service --size 128", 30_000);
         } finally {
             service.stop();

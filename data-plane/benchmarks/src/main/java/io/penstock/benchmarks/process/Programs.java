@@ -2,6 +2,7 @@ package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /** Runs other programs to their end. */
 public final class Programs {
@@ -17,5 +18,27 @@ public final class Programs {
             throw new IOException(String.join(" ", command) + ": " + output);
         }
         return output;
+    }
+
+    /** Writes the folder's larger files to the disk, and takes them out of the page cache. */
+    public static String evictFromPageCache(Path store) throws IOException, InterruptedException {
+        // The server may remove a file meanwhile, which is no failure.
+        return run(
+                "find",
+                store.toString(),
+                "-ignore_readdir_race",
+                "-type",
+                "f",
+                "-size",
+                "+64k",
+                "-exec",
+                "dd",
+                "if=/dev/null",
+                "of={}",
+                "oflag=nocache",
+                "conv=nocreat,notrunc,fdatasync",
+                "count=0",
+                "status=none",
+                ";");
     }
 }
