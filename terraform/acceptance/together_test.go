@@ -159,6 +159,29 @@ resource "penstock_notification_channel" "c" {
 	f.mustHaveNoChanges()
 }
 
+func TestAccThePlanNamesADeletionThatWasNeverSent(t *testing.T) {
+	t.Parallel()
+	const left = "has left the state but still exists"
+	config := `«resource "penstock_notification_channel" "c" {
+  name  = "left-SUFFIX"
+  type  = "email"
+  email = "ops@example.com"
+}|»
+resource "terraform_data" "first" {
+  triggers_replace = «1|2»
+  provisioner "local-exec" { command = "«true|false»" }
+}
+` + in("alert_rule", "r", "channels = [«penstock_notification_channel.c.id|»]", "depends_on = [terraform_data.first]")
+	f, _, _, with := begin(t, before(config))
+	f.write(with(after(config)))
+	if out := f.mustRun("plan", "-no-color"); strings.Contains(out, "did not finish") {
+		t.Errorf("nothing was postponed yet:\n%s", out)
+	}
+	f.mustRefuse(replacing(applyNow), "may still exist outside the state")
+	f.write(with(strings.Replace(after(config), `command = "false"`, `command = "true"`, 1)))
+	f.mustSay(replacing(applyNow), "did not finish a deletion", left)
+}
+
 func TestAccAnInvalidSwapChangesNothing(t *testing.T) {
 	t.Parallel()
 	config := streamOf("A", `"«a|b»"`) + streamOf("B", `«"b"|"a", "theirs"»`)

@@ -66,7 +66,7 @@ func (r *Resource) removeInTurn(ctx context.Context, state kind.Values, etag str
 		}
 		return r.kind.remove(ctx, r.env, state, etag)
 	}
-	later := &postponedWrite{key: r.kind.Key(state), send: remove,
+	later := &postponedWrite{key: r.kind.Key(state), send: remove, deletes: true,
 		what: fmt.Sprintf("%s %v has left the state but still exists. Import it, or delete it in the console", r.kind.TypeName(), state["id"])}
 	err = r.kind.Patiently(ctx, r.env, false, func() error {
 		err := remove(ctx)

@@ -91,6 +91,7 @@ func (r *Resource) planInPlace(ctx context.Context, config, state, plan kind.Val
 		return
 	}
 	r.noteWrite(state, plan)
+	r.warnOfUndeleted(state, plan, diagnostics)
 	if r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
 		r.tryChange(ctx, config, state, plan, etag, diagnostics)
 	}

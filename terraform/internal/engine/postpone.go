@@ -37,7 +37,9 @@ type postponedWrite struct {
 	key string
 	// what starts the error if the write fails.
 	what string
-	send func(context.Context) error
+	// deletes is set if the object has left the state already.
+	deletes bool
+	send    func(context.Context) error
 }
 
 // forgetLastPlan removes the last plan's list, once.
@@ -75,6 +77,24 @@ func (r *Resource) noteWrite(state, plan kind.Values) {
 	}
 }
 
+// warnOfUndeleted names the objects that an earlier apply left behind because it ended before this update.
+func (r *Resource) warnOfUndeleted(state, plan kind.Values, diagnostics *diag.Diagnostics) {
+	if r.env.Ready() != nil || r.kind.Frees == nil {
+		return
+	}
+	for _, object := range r.kind.Frees(state, plan) {
+		if what := r.env.creates().undeleted(object); what != "" && !r.env.isPostponed(object) {
+			diagnostics.AddWarning("An earlier apply did not finish a deletion", what+" after this apply.")
+		}
+	}
+}
+
+func (e *Env) isPostponed(key string) bool {
+	e.later.mu.Lock()
+	defer e.later.mu.Unlock()
+	return slices.ContainsFunc(e.later.writes, func(write *postponedWrite) bool { return write.key == key })
+}
+
 // awaitsUpdate tells whether an update that may free the object is still to come. The caller holds later.mu.
 func (e *Env) awaitsUpdate(key string) bool {
 	return slices.ContainsFunc(e.creates().updates[key], func(update string) bool { return !e.later.updated[update] })
@@ -91,6 +111,9 @@ func (e *Env) postpone(refusal error, write *postponedWrite) bool {
 		return false
 	}
 	e.later.writes = append(e.later.writes, write)
+	if write.deletes {
+		e.creates().noteUndeleted(write.key, write.what)
+	}
 	return true
 }
 
@@ -114,6 +137,8 @@ func (e *Env) resume(ctx context.Context, update string, diagnostics *diag.Diagn
 			}
 			if err != nil {
 				diagnostics.AddError("A postponed change failed", fmt.Sprintf("%s: %v", write.what, err))
+			} else if write.deletes {
+				e.creates().forgetUndeleted(write.key)
 			}
 			ended = append(ended, write.key)
 			return true

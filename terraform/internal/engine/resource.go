@@ -470,6 +470,7 @@ func (r *Resource) holds(state kind.Values) {
 	if id, ok := state["id"].(string); ok {
 		r.env.creates().held(id)
 	}
+	r.env.creates().forgetUndeleted(r.kind.Key(state))
 }
 
 func pick(values kind.Values, names []string) kind.Values {
