@@ -1,6 +1,7 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.TestingRegions.SECOND;
 import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.description;
 import static io.penstock.jetstream.TestingRegions.texts;
@@ -96,6 +97,23 @@ class TrashTest extends TestingFailover {
         west.ok("STREAM.UPDATE.S", config("S", FLAGGED));
         assertThat(texts(west.ok("STREAM.NAMES", "").get("streams"))).containsExactly("S");
         assertThat(error(west.api("STREAM.DELETE.S", PERMANENT))).isEqualTo(10038);
+    }
+
+    @Test
+    void aNewSourceTakesNoJobsFromADeletedQueueUntilItIsRestored() {
+        String queue = "'subjects':['q'],'retention':'workqueue'";
+        west.stream("Q", queue);
+        assertThat(error(west.json("q", "1"))).isZero();
+        manage("Q", queue + "," + FLAGGED);
+        west.stream("COPY", "'sources':[{'name':'Q'}]");
+        settle();
+        assertThat(west.messages("COPY")).isZero();
+        assertThat(west.manage("STREAM.INFO.Q", "").at("/state/messages").asInt())
+                .isOne();
+
+        manage("Q", queue);
+        regions.run(30 * SECOND);
+        assertThat(west.messages("COPY")).isOne();
     }
 
     @Test

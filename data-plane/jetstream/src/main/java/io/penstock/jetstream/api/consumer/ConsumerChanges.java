@@ -11,6 +11,7 @@ import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
@@ -200,6 +201,8 @@ public final class ConsumerChanges {
         ConsumerConfig stored = existing == null ? null : existing.config();
         if (stored != null) {
             BucketReaders.checkExisting(call, stream.name(), name, stored);
+        } else {
+            Trash.checkNewConsumer(call, stream.machine().config(), asked);
         }
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules =

@@ -3,7 +3,9 @@ package io.penstock.jetstream.api.request;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.OwnError;
@@ -46,10 +48,23 @@ public final class Trash {
     /** Answers "not found", so that a client that looks before it creates goes on to the refusal of the name. */
     static void checkFound(ApiCall call, StreamConfig config) {
         if (hides(call, config)) {
-            ApiError error = JsError.STREAM_NOT_FOUND.of();
-            throw new JsException(
-                    new ApiError(error.code(), error.errCode(), error.description() + ": " + explain(config.name())));
+            throw notFound(config);
         }
+    }
+
+    /** Makes a new mirror or source of a deleted queue wait, because it would take the messages that a restore needs. */
+    public static void checkNewConsumer(ApiCall call, StreamConfig config, ConsumerConfig asked) {
+        if (asked.ackPolicy() == AckPolicy.FLOW_CONTROL
+                && holds(config)
+                && call.account().context().isManaged()) {
+            throw notFound(config);
+        }
+    }
+
+    private static JsException notFound(StreamConfig config) {
+        ApiError error = JsError.STREAM_NOT_FOUND.of();
+        return new JsException(
+                new ApiError(error.code(), error.errCode(), error.description() + ": " + explain(config.name())));
     }
 
     /**
