@@ -35,6 +35,19 @@ for (const { rows, ...viewport } of [
   });
 }
 
+withData('the dialog of a long selection keeps its buttons in view', async ({ page, url }) => {
+  await page.setViewportSize({ width: 1366, height: 400 });
+  await page.goto(`${url}${A}/streams`);
+  await expect(page.getByRole('checkbox', { name: 'Select ORDERS', exact: true })).toBeVisible();
+  await page.getByRole('checkbox', { name: /^Select all/ }).check();
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog.getByRole('textbox')).toBeVisible();
+  await dialog.getByRole('heading').scrollIntoViewIfNeeded();
+  await expect(dialog.getByRole('listitem').last()).not.toBeInViewport();
+  await expect(dialog.getByRole('button', { name: /^Delete \d/ })).toBeInViewport({ ratio: 0.99 });
+});
+
 withData('a stream has seven tabs, and the address of a former tab opens its view', async ({ page, url }) => {
   for (const [view, tab] of Object.entries({ Schemas: 'Config', History: 'Config', Sharing: 'Relations' })) {
     await page.goto(`${url}${A}/streams/ORDERS?tab=${view.toLowerCase()}`);

@@ -74,7 +74,7 @@ export function DeletedSection({ account }: { account: Account }) {
   const denied = useDenied('streams:write');
   const selection = useSelection({ scope: account.id, rows: query.data ?? [], id: idOf, name: bareName });
   return (
-    <div id="deleted">
+    <div id="deleted" style={{ scrollMarginTop: 'var(--bar)' }}>
       <Section title="Deleted streams and buckets" aside="they keep their names and count towards the limits">
         <Listing
           query={query}
