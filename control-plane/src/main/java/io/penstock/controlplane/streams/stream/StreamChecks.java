@@ -71,14 +71,19 @@ class StreamChecks {
             return jetStream.check(account, api + config.path("name").asText(), config);
         } catch (ProblemException refused) {
             if (refused.code() == ErrorCode.SUBJECT_OVERLAP) {
-                nameHolders(account, ownName, config);
+                nameHolders(account, ownName, config, " already");
             }
             throw refused;
         }
     }
 
+    /** Throws a restore's refusal with the names of the streams that have taken the deleted stream's subjects. */
+    void nameSuccessors(String account, JsonNode config) {
+        nameHolders(account, config.path("name").asText(), config, " now. Remove it there, and then restore again");
+    }
+
     /** Throws the broker's refusal with the names of the streams that have the subject. */
-    private void nameHolders(String account, String name, JsonNode config) {
+    private void nameHolders(String account, String name, JsonNode config, String ending) {
         for (JsonNode subject : config.path("subjects")) {
             List<String> holders = jetStream.streamNames(account, subject.asText()).stream()
                     .filter(holder -> !holder.equals(name))
@@ -88,7 +93,7 @@ class StreamChecks {
                                 ErrorCode.SUBJECT_OVERLAP,
                                 "subjects",
                                 "overlap",
-                                subject.asText() + " belongs to " + String.join(", ", holders) + " already")
+                                subject.asText() + " belongs to " + String.join(", ", holders) + ending)
                         .param("err_code", OVERLAP)
                         .param("streams", holders);
             }

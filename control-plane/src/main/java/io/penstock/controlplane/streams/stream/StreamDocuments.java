@@ -37,7 +37,9 @@ final class StreamDocuments {
             return withoutServerNotes(body.deepCopy().remove(OF_AN_ANSWER).remove(ALSO_READ_ONLY));
         }
         boolean nanoseconds = DURATIONS.stream().anyMatch(path -> body.at(path).isNumber());
-        return nanoseconds ? fromBroker(body, body.path("metadata").has("_nats.level")) : body;
+        JsonNode metadata = body.path("metadata");
+        // The broker's lists have only the second key.
+        return nanoseconds ? fromBroker(body, metadata.has("_nats.level") || metadata.has("_nats.req.level")) : body;
     }
 
     /** A person may have meant seconds or milliseconds, so only a server's own durations may have parts of a second. */

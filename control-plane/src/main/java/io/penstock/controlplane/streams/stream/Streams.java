@@ -377,10 +377,21 @@ public class Streams {
                 kind.noun() + ".restored",
                 kind.path(record.account(), record.name()),
                 Map.of(),
-                () -> trash.open(record),
+                () -> open(record),
                 (scope, answer) -> trash.forget(record.account(), record.name()));
         opened.fire(new StreamOpened(record.account(), record.name(), true));
         return new Found(record.account(), new StreamInfo(info), false);
+    }
+
+    private JsonNode open(StreamRecord record) {
+        try {
+            return trash.open(record);
+        } catch (ProblemException refused) {
+            if (refused.code() == ErrorCode.SUBJECT_OVERLAP) {
+                checks.nameSuccessors(record.account(), trash.savedConfig(record));
+            }
+            throw refused;
+        }
     }
 
     static ObjectNode affected(StreamInfo info) {

@@ -43,7 +43,19 @@ class StreamChangesTest extends TenantWithBroker {
         ok(post("/streams", "name:'T',subjects:['s']"));
         assertThat(post("/streams/S/actions/restore?dry_run=true", "").text("params.streams.0"))
                 .isEqualTo("T");
+        answers.on("STREAM.UPDATE.S", error(400, 10065, "subjects overlap with an existing stream"));
+        assertThat(post("/streams/S/actions/restore", "").text("detail")).contains("s belongs to T now");
+        answers.forget("STREAM.UPDATE.S");
         force("delete from due_task where kind = 'stream.purge' and");
+    }
+
+    @Test
+    void takesTheDurationsOfAConfigurationFromTheBrokersList() {
+        String listed = "name:'L',max_age:1500000000";
+        assertThat(refused(post("/streams", listed))).isEqualTo("max_age");
+        assertThat(ok(post("/streams", listed + ",metadata:{'_nats.req.level':'0'}"))
+                        .text("max_age"))
+                .isEqualTo("1.5s");
     }
 
     @Test
