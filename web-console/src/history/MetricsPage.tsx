@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
+import guide from '../../../docs/guide/history.md?raw';
 import { useAccount } from '../api/queries';
 import { useHere } from '../frame/here';
 import { CodeTabs } from '../ui/Code';
@@ -7,17 +8,14 @@ import { PageHead, Section } from '../ui/Page';
 import { Charts } from './Charts';
 import { accountCharts } from './specs';
 
+/** The guide's example, with this console's address and the project. */
 function scrapeConfig(project: string): string {
   const { protocol, host } = window.location;
-  return `scrape_configs:
-  - job_name: penstock
-    scrape_interval: 1m
-    scheme: ${protocol.replace(':', '')}
-    metrics_path: /v1/projects/${project}/openmetrics
-    authorization:
-      credentials_file: penstock.token
-    static_configs:
-      - targets: ['${host}']`;
+  const example = /^```yaml\n(.*?)\n```$/ms.exec(guide)?.[1] ?? '';
+  return example
+    .replace('https', protocol.replace(':', ''))
+    .replace('PROJECT', project)
+    .replace('console.example.com', host);
 }
 
 export function MetricsPage() {
