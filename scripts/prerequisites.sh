@@ -14,6 +14,8 @@ python|Python 3 with venv|python=3.12|python3-venv||python3
 terraform|Terraform 1.14|terraform=1.15|||
 pg_dump|pg_dump 18|postgresql=18|||
 weed|SeaweedFS|seaweedfs=4.18|||
+prometheus|Prometheus|prometheus=2.34|||
+unzip|unzip|unzip|unzip||unzip
 kcat|kcat||kcat||kcat
 rabbitmq|RabbitMQ||rabbitmq-server||rabbitmq-server
 mosquitto|Mosquitto and its clients|mosquitto=2.0|mosquitto mosquitto-clients||mosquitto
@@ -268,6 +270,7 @@ suite_tools() {
     connectors) echo kcat rabbitmq ;;
     e2e | shots) echo chromium python git kcat mosquitto terraform ;;
     applications) echo chromium python ;;
+    snippets) echo chromium python terraform prometheus unzip ;;
     recovery) echo chromium python pg_dump ;;
     regions) echo chromium python git terraform ;;
     workers | deploy*) echo chromium python git ;;
@@ -330,6 +333,7 @@ prepare_suites() {
     case $suite in
       connectors | shots) install_kafka ;;
       e2e) install_kafka; install_nsc ;;
+      snippets) install_nsc ;;
       services) install_stripe_mock ;;
       lint) install_staticcheck; install_actionlint ;;
       provider) install_staticcheck ;;

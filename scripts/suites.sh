@@ -228,6 +228,13 @@ suite_applications() {
   (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=applications)
 }
 
+suite_snippets() {
+  install_go_tools; install_nsc; install_browser; install_browser_driver; short_lived_nodes; install_terraform; build_provider
+  require python prometheus unzip; need_maven
+  PATH=${MAVEN%/*}:$PATH
+  (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=snippets)
+}
+
 suite_shots() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && npm run shots)

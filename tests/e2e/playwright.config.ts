@@ -31,6 +31,7 @@ export default defineConfig({
     { name: 'regions', testMatch: /.*\.regions\.ts/ },
     { name: 'workers', testMatch: /.*\.workers\.ts/ },
     { name: 'applications', testMatch: /.*\.applications\.ts/ },
+    { name: 'snippets', testMatch: /.*\.snippets\.ts/ },
     { name: 'shots', testMatch: /.*\.shots\.ts/ },
   ],
 });

@@ -110,7 +110,7 @@ class TestCommandTest {
         assertThat(ran()).isNotEmpty().allMatch(line -> line.contains("seed=42") && !line.endsWith("sample=1"));
 
         Files.delete(root.resolve("ran"));
-        assertThat(run("export TEST_SAMPLE=16; run_tests shard 9", 0)).startsWith("Shard 9 of 13, seed 0.");
+        assertThat(run("export TEST_SAMPLE=16; run_tests shard 9", 0)).startsWith("Shard 9 of 14, seed 0.");
         assertThat(ran()).contains("compile seed=0 sample=1", "generated seed=0 sample=1");
     }
 
@@ -130,7 +130,7 @@ class TestCommandTest {
         run("for name in " + released + "; do test -n \"$(resolve_suites $name)\"; done", 0);
         assertThat(run("run_tests wrie", 2)).contains("there is no suite \"wrie\"");
         assertThat(run("run_tests ''", 2)).contains("is empty");
-        assertThat(run("run_tests shard 14", 2)).contains("from 1 to 13");
+        assertThat(run("run_tests shard 15", 2)).contains("from 1 to 14");
     }
 
     @Test
@@ -163,7 +163,7 @@ class TestCommandTest {
     @Test
     void allResumesAtASuite() throws Exception {
         assertThat(run("run_tests all --from regions --list", 0).lines())
-                .containsExactly("regions", "workers", "terraform", "shots", "deploy");
+                .containsExactly("regions", "snippets", "workers", "terraform", "shots", "deploy");
         assertThat(run("run_tests shard 1 --from wire", 2)).contains("not part of this run");
 
         assertThat(run("run_tests all --from connectors", 0)).endsWith("Left out: the suites before connectors.\n");
