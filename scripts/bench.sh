@@ -192,8 +192,7 @@ bench_export() {
   local mib=5120 streams=100 usage="usage: ./penstock bench export [--mib 5120] [--streams 100]
 
 Exports a full account and imports it into another, on a stack of its own or on the one that
-PENSTOCK_E2E_HOME names. From 1024 MiB on it measures the control plane's memory. Needs five
-times the size on disk."
+PENSTOCK_E2E_HOME names. Measures the control plane's memory. Needs five times the size on disk."
   while [ $# -gt 0 ]; do
     case $1:${2:-} in
       --*=*:*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;

@@ -43,12 +43,14 @@ export async function liftLimits(browser: Browser, who: Tenant): Promise<void> {
     .toBe('synced');
 }
 
-/** Staff put an organisation on the Pro plan. */
-export async function assignPro(staff: Page, org: string): Promise<void> {
+export const assignPro = (staff: Page, org: string): Promise<void> => assignPlan(staff, org, 'pro');
+
+/** Staff put an organisation on a plan. */
+export async function assignPlan(staff: Page, org: string, plan: string): Promise<void> {
   const { csrf_token } = (await (await staff.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
   const assigned = await staff.request.put(`${addresses().api}/staff/tenants/${org}/plan`, {
     headers: { 'X-CSRF-Token': csrf_token, Origin: addresses().console },
-    data: { plan: 'pro', note: 'Benchmark' },
+    data: { plan, note: 'Benchmark' },
   });
   expect(assigned.ok(), await assigned.text()).toBe(true);
 }
