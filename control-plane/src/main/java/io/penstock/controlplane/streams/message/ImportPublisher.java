@@ -69,10 +69,15 @@ final class ImportPublisher {
         return Math.max(0, unanswered - done);
     }
 
+    /** A window has one subject: a stream in another account or at an edge would refuse a message behind one that it does not take. */
     private int windowEnd() {
+        String subject = messages.get(done).subject();
         int end = done;
         int limit = Math.min(messages.size(), done + WINDOW_MESSAGES);
         for (long bytes = 0; end < limit && bytes < WINDOW_BYTES && isPipelined(end); end++) {
+            if (!messages.get(end).subject().equals(subject)) {
+                break;
+            }
             bytes += size(messages.get(end));
         }
         return end;

@@ -44,7 +44,7 @@ class ImportPublisherTest {
                         .put("duplicate", true)
                         .put("seq", 0);
             }
-            stored.add(message.subject());
+            stored.add(message.headers().get("N").getFirst());
             return JsonNodeFactory.instance.objectNode().put("seq", stored.size());
         }
 
@@ -73,9 +73,22 @@ class ImportPublisherTest {
 
     private ImportPublisher publisher(int messages, int bytes, long maxPipelinedBytes) {
         List<Messaging.Outgoing> all = IntStream.range(0, messages)
-                .mapToObj(n -> new Messaging.Outgoing("s" + n, Map.of(), new byte[bytes]))
+                .mapToObj(n -> message("s", n, bytes))
                 .toList();
         return new ImportPublisher(broker, "acct_a", all, maxPipelinedBytes);
+    }
+
+    private static Messaging.Outgoing message(String subject, int number, int bytes) {
+        return new Messaging.Outgoing(subject, Map.of("N", List.of("s" + number)), new byte[bytes]);
+    }
+
+    @Test
+    void noMessageWaitsForOneOfAnotherSubject() {
+        var all = List.of(message("a", 0, 1), message("a", 1, 1), message("b", 2, 1), message("a", 3, 1));
+
+        new ImportPublisher(broker, "acct_a", all, 65_535).run(() -> {});
+
+        assertThat(broker.windows).containsExactly(2, 1, 1);
     }
 
     @Test
