@@ -98,6 +98,8 @@ func TestAccSSO(t *testing.T) {
 		{ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: []string{"client_secret_wo_version"}},
 		{PreConfig: removeOutside, Config: sso(second, 2) + required, ConfigPlanChecks: create, Check: stored(second)},
 		{Config: sso(first, 2) + required, ExpectError: regexp.MustCompile("has_dependents")},
-		{Config: sso(second, 2) + required, Check: stored(second)},
+		// A provider that still admits people never leaves the state.
+		{Config: `resource "penstock_sign_in_policy" "x" { require_sso = false }`, ExpectError: regexp.MustCompile("has_dependents")},
+		{Config: sso(second, 2) + required, PlanOnly: true},
 	}})
 }

@@ -68,12 +68,6 @@ var SignInPolicy = &engine.Kind{
 	Change:  changeSingle,
 	Remove:  liftSignInPolicy,
 	Related: []string{"require_sso"},
-	Frees: func(state, plan kind.Values) []string {
-		if state["require_sso"] == true && plan["require_sso"] != true {
-			return []string{SSO.Key(state)}
-		}
-		return nil
-	},
 	Attrs: []kind.Attr{
 		id("that of the organisation"),
 		owner(),

@@ -144,7 +144,7 @@ public class OrganizationClosingResource {
                             "These streams and buckets of the account " + account.name
                                     + " are protected from deletion: "
                                     + String.join(", ", named) + (more > 0 ? " and " + more + " more" : "")
-                                    + ". Turn their deletion protection off, or delete the account first.")
+                                    + ". Turn their deletion protection off first.")
                     .param("accounts", List.of(account.id))
                     .param("streams", named);
         }
