@@ -13,8 +13,8 @@
   <properties>
     <angus-mail.version>2.0.5</angus-mail.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <subethasmtp.version>7.2.0</subethasmtp.version>
-    <xz.version>1.12</xz.version>
+    <subethasmtp.version>7.2.2</subethasmtp.version>
+    <xz.version>1.13</xz.version>
   </properties>
   <dependencies>
     <dependency>

@@ -23,7 +23,7 @@ lint_examples() (
   local scripts=(python "$e2e"/clients/{worker,failover}.py "$e2e/applications/python")
   install_clients
   install_staticcheck
-  "$PENSTOCK_PYTHON" -m pip install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 || die "ruff and mypy could not be installed"
+  "$PENSTOCK_PYTHON" -m pip install -q --disable-pip-version-check ruff==0.17.9 mypy==2.5.0 || die "ruff and mypy could not be installed"
   export GOGC=400
   cd "$ROOT/docs/examples" || exit
   for module in go "$e2e/clients/go" "$e2e/applications/go"; do
@@ -31,7 +31,7 @@ lint_examples() (
       die "gofmt, go vet or staticcheck found faults in $module"
   done
   ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff "${scripts[@]}" &&
-    "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 "${scripts[@]}" &&
+    "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py315 "${scripts[@]}" &&
     "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python "$e2e/clients/failover.py" "$e2e/applications/python") || die "ruff or mypy found faults in the examples"
   ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs browser/*.{mjs,html} "$e2e"/applications/*.mjs &&
     "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript browser &&

@@ -8,9 +8,9 @@ TOOLS=$CACHE/tools
 PREREQUISITES='
 java|JDK 25|openjdk=25|openjdk-25-jdk-headless|25|java-25-openjdk-devel
 maven|Maven 3|maven=3.9 --no-deps|maven||maven
-node|Node.js 20.19 or 22.13|nodejs=22|nodejs npm|20.19|
-go|Go 1.26|go-nocgo=1.26|golang-go|2:1.26~|
-python|Python 3 with venv|python=3.12|python3-venv||python3
+node|Node.js 26|nodejs=26|nodejs npm|26|
+go|Go 1.27|go-nocgo>=1.26|golang-go|2:1.27~|
+python|Python 3.15 with venv|python=3.15|python3-venv|3.15|
 terraform|Terraform 1.14|terraform=1.15|||
 pg_dump|pg_dump 18|postgresql=18|||
 weed|SeaweedFS|seaweedfs=4.18|||
@@ -66,24 +66,20 @@ has_java() {
 }
 
 has_maven() { [ -x "$CACHE/apache-maven-$MAVEN_VERSION/bin/mvn" ] || on_path mvn; }
-has_python() { python3 -c 'import ensurepip, venv' 2>/dev/null; }
+has_python() { version_at_least 3.15 python3 -V && python3 -c 'import ensurepip, venv' 2>/dev/null; }
 has_pg_dump() { PATH=$TOOLS/conda-postgresql/bin:$PATH version_at_least 18 pg_dump --version; }
 has_rabbitmq() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]; }
 has_mosquitto() { on_path mosquitto_pub && PATH=$PATH:/usr/sbin:$TOOLS/conda-mosquitto/sbin on_path mosquitto; }
 has_terraform() { CHECKPOINT_DISABLE=1 version_at_least 1.14 terraform version; }
-
-# The console's build tools support neither Node.js 21 nor the first releases of 22.
-has_node() {
-  on_path npm && version_at_least 20.19 node -v && { [[ $(node -v) == v20.* ]] || version_at_least 22.13 node -v; }
-}
+has_node() { on_path npm && version_at_least 26 node -v; }
 
 has_go() {
   local folder
   for folder in /usr/local/go/bin /usr/lib/go*/bin; do
     if ! on_path go && [ -x "$folder/go" ]; then export PATH=$folder:$PATH; fi
   done
-  # Go 1.25 fetches the newer toolchain itself, unless that is turned off.
-  version_at_least 1.26 go version || { version_at_least 1.25 go version && [ "$(go env GOTOOLCHAIN)" = auto ]; }
+  # Go 1.25 and later fetch the newer toolchain themselves, unless that is turned off.
+  version_at_least 1.27 go version || { version_at_least 1.25 go version && [ "$(go env GOTOOLCHAIN)" = auto ]; }
 }
 
 # Sets CHROMIUM. The headless shell comes first, because it needs a third less processor time than the whole browser.

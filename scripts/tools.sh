@@ -2,8 +2,8 @@
 
 NATS_SERVER_VERSION=v2.15.3
 NATS_CLI_VERSION=v0.5.0
-NSC_VERSION=v2.15.0
-STRIPE_MOCK_VERSION=v0.203.0
+NSC_VERSION=v2.16.0
+STRIPE_MOCK_VERSION=v0.208.0
 STATICCHECK_VERSION=v0.8.2
 ACTIONLINT_VERSION=v1.7.12
 TOOL_BIN=$TOOLS/bin
@@ -32,8 +32,8 @@ install_nsc() {
 # Stripe's own mock of its API, which checks that our requests are well formed.
 install_stripe_mock() {
   install_go_tools
-  [ ! -x "$TOOL_BIN/stripe-mock" ] || return 0
   need_go
+  "$GO" version -m "$TOOL_BIN/stripe-mock" 2>/dev/null | grep "stripe-mock.$STRIPE_MOCK_VERSION" >/dev/null && return 0
   GOBIN=$TOOL_BIN step "Installing stripe-mock $STRIPE_MOCK_VERSION" "$GO" install "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION"
 }
 

@@ -64,7 +64,7 @@ func TestAccAuthCalloutExample(t *testing.T) {
 
 // This test needs no stack.
 func TestSeedIsRefusedWithoutBeingPrinted(t *testing.T) {
-	pair, err := nkeys.CreateAccount()
+	pair, err := nkeys.CreateAccount(nkeys.AlgEd25519)
 	must(t, err)
 	seed, err := pair.Seed()
 	must(t, err)

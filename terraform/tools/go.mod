@@ -1,6 +1,6 @@
 module github.com/penstock/terraform-provider-penstock/tools
 
-go 1.25.8
+go 1.27.0
 
 tool github.com/hashicorp/terraform-plugin-docs/cmd/tfplugindocs
 

@@ -32,16 +32,15 @@ resource "penstock_user" "u" {
 `
 
 // UserKey is a public key whose seed nobody has.
-var UserKey = publicKey(nkeys.CreateUser)
+var UserKey = publicKey(nkeys.CreateUser(nkeys.AlgEd25519))
 
 // NewAccountKey returns a public signing key whose seed nobody has.
-func NewAccountKey() string { return publicKey(nkeys.CreateAccount) }
+func NewAccountKey() string { return publicKey(nkeys.CreateAccount(nkeys.AlgEd25519)) }
 
 // CurveKey is a public encryption key whose seed nobody has.
-var CurveKey = publicKey(nkeys.CreateCurveKeys)
+var CurveKey = publicKey(nkeys.CreateCurveKeys(nkeys.AlgX25519))
 
-func publicKey(create func() (nkeys.KeyPair, error)) string {
-	pair, err := create()
+func publicKey(pair nkeys.KeyPair, err error) string {
 	if err != nil {
 		panic(err)
 	}

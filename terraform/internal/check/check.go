@@ -214,6 +214,15 @@ var seedForm = regexp.MustCompile(`(?i)^S.{49}|S[OAUNCX][A-Z2-7]{56}`)
 
 func (k keyRule) Describe() string { return k.what }
 
+// LineBreaks removes what released configurations may have in a key.
+var LineBreaks = strings.NewReplacer("\r", "", "\n", "")
+
+// IsPublicKey tells whether the key is valid and of an algorithm that the service knows.
+func IsPublicKey(key string) bool {
+	algorithm := nkeys.Algorithm(key)
+	return nkeys.IsValidPublicKey(key) && (algorithm == nkeys.AlgEd25519 || algorithm == nkeys.AlgX25519)
+}
+
 func (k keyRule) Fault(value string) string {
 	if k.star && value == "*" {
 		return ""
@@ -224,11 +233,10 @@ func (k keyRule) Fault(value string) string {
 	}
 	// No message repeats the value, which may be a damaged seed.
 	clean := strings.ToUpper(compact)
-	if nkeys.Prefix(clean) != k.prefix || !nkeys.IsValidPublicKey(clean) {
+	if nkeys.Prefix(clean) != k.prefix || !IsPublicKey(clean) {
 		return fmt.Sprintf("The value does not fit: %s.", lowerFirst(k.what))
 	}
-	// nkeys skips line breaks, so released configurations may have them.
-	if nkeys.Prefix(value) != k.prefix {
+	if LineBreaks.Replace(value) != clean {
 		return "Write the key in upper case and without spaces."
 	}
 	return ""

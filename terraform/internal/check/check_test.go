@@ -33,7 +33,7 @@ func TestMatches(t *testing.T) {
 }
 
 func TestSeedIsNotRepeated(t *testing.T) {
-	pair, _ := nkeys.CreateUser()
+	pair, _ := nkeys.CreateUser(nkeys.AlgEd25519)
 	seed, _ := pair.Seed()
 	public, _ := pair.PublicKey()
 	fault := UserKey.Fault(string(seed))
@@ -54,9 +54,17 @@ func TestSeedIsNotRepeated(t *testing.T) {
 	}
 }
 
+func TestAKeyOfAnotherAlgorithmIsRefused(t *testing.T) {
+	pair, _ := nkeys.CreateUser(nkeys.AlgMLDSA44)
+	public, _ := pair.PublicKey()
+	if UserKey.Fault(public) == "" {
+		t.Error("an ML-DSA key is taken")
+	}
+}
+
 func TestPastedKeysNameTheirFault(t *testing.T) {
-	for rule, create := range map[keyRule]func() (nkeys.KeyPair, error){AccountKey: nkeys.CreateAccount, CurveKey: nkeys.CreateCurveKeys} {
-		pair, _ := create()
+	for rule, algorithm := range map[keyRule]nkeys.Alg{AccountKey: nkeys.AlgEd25519, CurveKey: nkeys.AlgX25519} {
+		pair, _ := nkeys.CreatePair(rule.prefix, algorithm)
 		raw, _ := pair.Seed()
 		public, _ := pair.PublicKey()
 		seed := string(raw)

@@ -359,7 +359,7 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 			}
 		}
 	}
-	pair, _ := nkeys.CreateUser()
+	pair, _ := nkeys.CreateUser(nkeys.AlgEd25519)
 	public, _ := pair.PublicKey()
 	seed, _ := pair.Seed()
 	issuance := s.doc.SynthObject(s.doc.Schema("Issuance"))

@@ -48,7 +48,7 @@ func (*nkey) Open(ctx context.Context, req ephemeral.OpenRequest, resp *ephemera
 		resp.Diagnostics.AddError("Invalid type", "Set type to \"user\" or \"account\".")
 		return
 	}
-	pair, err := nkeys.CreatePair(prefix)
+	pair, err := nkeys.CreatePair(prefix, nkeys.AlgEd25519)
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot make a key", err.Error())
 		return

@@ -115,7 +115,7 @@ func (nkeyType) Run(ctx context.Context, req function.RunRequest, resp *function
 		return
 	}
 	kind := types.StringNull()
-	if nkeys.IsValidPublicKey(key) {
+	if key = check.LineBreaks.Replace(key); check.IsPublicKey(key) {
 		if name, ok := keyTypes[nkeys.Prefix(key)]; ok {
 			kind = types.StringValue(name)
 		}

@@ -30,7 +30,7 @@ func run(t *testing.T, f function.Function, texts ...string) string {
 }
 
 func TestResultsAndRefusals(t *testing.T) {
-	pair, _ := nkeys.CreateUser()
+	pair, _ := nkeys.CreateUser(nkeys.AlgEd25519)
 	raw, _ := pair.Seed()
 	public, _ := pair.PublicKey()
 	seed := string(raw)
@@ -51,11 +51,15 @@ func TestResultsAndRefusals(t *testing.T) {
 			t.Errorf("got %s, want %s", each[0], each[1])
 		}
 	}
-	for name, create := range map[string]func() (nkeys.KeyPair, error){"user": nkeys.CreateUser, "account": nkeys.CreateAccount,
+	for name, create := range map[string]func(nkeys.Alg) (nkeys.KeyPair, error){"user": nkeys.CreateUser, "account": nkeys.CreateAccount,
 		"operator": nkeys.CreateOperator, "server": nkeys.CreateServer, "cluster": nkeys.CreateCluster, "curve": nkeys.CreateCurveKeys} {
-		pair, _ := create()
+		algorithm := nkeys.AlgEd25519
+		if name == "curve" {
+			algorithm = nkeys.AlgX25519
+		}
+		pair, _ := create(algorithm)
 		key, _ := pair.PublicKey()
-		if got := run(t, nkeyType{}, key); got != `"`+name+`"` {
+		if got := run(t, nkeyType{}, key+"\n"); got != `"`+name+`"` {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

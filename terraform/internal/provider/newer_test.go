@@ -367,7 +367,7 @@ resource "penstock_kv_entry" "e" {
 
 func seedOf(t *testing.T) string {
 	t.Helper()
-	pair, err := nkeys.CreateUser()
+	pair, err := nkeys.CreateUser(nkeys.AlgEd25519)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ writeFileSync('alice.creds', fmtCreds(jwt, user), { mode: 0o600 });
 const go = (
   account: string,
   unscoped: boolean,
-) => `// go get github.com/nats-io/jwt/v2@v2.8.2 github.com/nats-io/nkeys@v0.4.16
+) => `// go get github.com/nats-io/jwt/v2@v2.10.0 github.com/nats-io/nkeys@v1.0.0
 package main
 
 import (
@@ -41,7 +41,7 @@ import (
 
 func main() {
 	signer := must(nkeys.FromSeed(bytes.TrimSpace(must(os.ReadFile("signing.nk")))))
-	user := must(nkeys.CreateUser())
+	user := must(nkeys.CreateUser(nkeys.AlgEd25519))
 	claims := jwt.NewUserClaims(must(user.PublicKey()))
 	claims.Name = "alice"
 	claims.IssuerAccount = "${account}"

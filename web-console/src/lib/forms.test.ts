@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Project } from '../api/types';
 import { bucketCommand, bucketErrors, bucketSentence, emptyBucket, toBucket } from '../buckets/bucket-model';

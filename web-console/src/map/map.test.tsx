@@ -1,5 +1,5 @@
 import { screen, within } from '@testing-library/react';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { durationShort, durationWords, FORM_UNITS, parseDuration, toDuration } from '../duration';
 import { bytes, count, dateTime, exactBytes, exactTime, shortCount, span } from '../format';

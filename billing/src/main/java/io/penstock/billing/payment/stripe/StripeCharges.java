@@ -76,7 +76,7 @@ final class StripeCharges {
                 .setCurrency(charge.currency().toLowerCase(Locale.ROOT))
                 .setCustomer(charge.customer())
                 .setPaymentMethod(charge.card())
-                .addPaymentMethodType("card")
+                .addAllowedPaymentMethodType(PaymentIntentCreateParams.AllowedPaymentMethodType.CARD)
                 .setDescription(charge.description())
                 .putMetadata("attempt_id", charge.id())
                 .build();

@@ -101,7 +101,7 @@ public final class StripeProvider implements CardProvider {
                 .setMode(SessionCreateParams.Mode.SETUP)
                 .setCustomer(customer)
                 .setCurrency(currency.toLowerCase(Locale.ROOT))
-                .addPaymentMethodType(SessionCreateParams.PaymentMethodType.CARD)
+                .addAllowedPaymentMethodType(SessionCreateParams.AllowedPaymentMethodType.CARD)
                 .setPaymentMethodOptions(
                         PaymentMethodOptions.builder().setCard(authenticate).build())
                 .setSuccessUrl(returnUrl)

@@ -55,7 +55,7 @@ class StripeProviderTest {
                         "currency=eur",
                         "customer=" + customer,
                         "payment_method=" + card,
-                        "payment_method_types[0]=card",
+                        "allowed_payment_method_types[0]=card",
                         "description=Invoice",
                         "metadata[attempt_id]=pay_1");
         assertThat(prepare()).isEqualTo(intent);
