@@ -48,7 +48,7 @@ async def main() -> None:
             try:
                 for message in await consumer.fetch(1, timeout=5):
                     await handle(message)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 continue  # No task arrived.
             except Error as error:
                 print(f"fetching again: {error}", file=sys.stderr)

@@ -16,7 +16,7 @@ async def main() -> None:
     while True:
         try:
             messages = await consumer.fetch(int(prefetch))
-        except (asyncio.TimeoutError, ServiceUnavailableError):
+        except (TimeoutError, ServiceUnavailableError):
             continue
         for message in messages:
             print("delivery", message.metadata.num_delivered, flush=True)
