@@ -4,13 +4,13 @@ import io.nats.client.AuthHandler;
 import io.penstock.accountservice.operator.SystemUser;
 
 /**
- * Logs the client in with a fresh user at every connect. At each, the client first has the node's nonce signed and then
- * asks for the token: the key is wiped between the two.
+ * Logs the client in with a fresh user at every connect. The client first asks for the token, and then has the node's
+ * nonce signed, which wipes the key.
  */
 final class SystemLogin implements AuthHandler {
     private final SystemUser user;
     // Guarded by this.
-    private String jwt = "";
+    private SystemUser.Login login;
 
     SystemLogin(SystemUser user) {
         this.user = user;
@@ -18,9 +18,7 @@ final class SystemLogin implements AuthHandler {
 
     @Override
     public synchronized byte[] sign(byte[] nonce) {
-        SystemUser.Login login = user.newLogin();
         try (var pair = login.pair()) {
-            jwt = login.jwt();
             return pair.sign(nonce);
         }
     }
@@ -33,6 +31,7 @@ final class SystemLogin implements AuthHandler {
 
     @Override
     public synchronized char[] getJWT() {
-        return jwt.toCharArray();
+        login = user.newLogin();
+        return login.jwt().toCharArray();
     }
 }
