@@ -52,7 +52,7 @@ final class ReadingLoads {
 
     Round coldReplay() throws IOException, InterruptedException {
         messages();
-        Thread.sleep(BLOCK_CACHE);
+        CoreCommand.pause(BLOCK_CACHE);
         for (Node node : cluster.nodes()) {
             Programs.evictFromPageCache(node.store());
         }
