@@ -193,6 +193,32 @@ func TestAccAnInvalidSwapChangesNothing(t *testing.T) {
 	f.mustHaveNoChanges()
 }
 
+func TestAccNewerMovedWorkerGetsTheOlderJobsOfItsNewSubject(t *testing.T) {
+	t.Parallel()
+	config := streamOf("Q", `"q.>"`, workQueue) + consumerOf("Q", "left", `filter_subject = "q.«l|r»"`) + consumerOf("Q", "right", `filter_subject = "q.«r|l»"`)
+	f, client, account, with := begin(t, before(config))
+	c := cliOf(t, client, account)
+	c.run("pub", "q.l", "job", "--count", "2", "--jetstream")
+	c.run("pub", "q.r", "job", "--jetstream")
+	c.run("consumer", "next", "Q", "right")
+	f.write(with(after(config)) + fmt.Sprintf(`
+action "penstock_move_consumer" "right" {
+  config {
+    account  = %q
+    stream   = "Q"
+    consumer = "right"
+    to       = "start"
+  }
+}`, account))
+	f.mustSay(replacing(applyNow), "penstock_move_consumer")
+	f.mustRun("apply", "-auto-approve", "-invoke=action.penstock_move_consumer.right")
+	consumer, err := client.Get(t.Context(), "/v1/accounts/"+account+"/streams/Q/consumers/right", nil)
+	must(t, err)
+	if got := fmt.Sprint(consumer["num_pending"]); got != "2" {
+		t.Errorf("it has %s jobs, want 2", got)
+	}
+}
+
 func TestAccSwappedWorkersKeepTheJobs(t *testing.T) {
 	t.Parallel()
 	config := streamOf("Q", `"q.>"`, workQueue) + consumerOf("Q", "left", `filter_subject = "q.«l|r»"`) + consumerOf("Q", "right", `filter_subject = "q.«r|l»"`)

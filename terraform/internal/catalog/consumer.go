@@ -40,7 +40,8 @@ var Consumer = &engine.Kind{
 	Change:   changeConsumer,
 	Owned:    func(consumer api.Object) bool { return ofConnector.MatchString(api.Text(consumer, "name")) },
 	Exclusive: engine.Exclusive{Attrs: []string{"filter_subject", "filter_subjects"},
-		Caveat: "A consumer continues after its last delivery, so it does not get older jobs of a subject that it takes over. Let those finish first."},
+		Caveat: "A consumer continues after its last delivery, so it does not get older jobs of a subject that it takes over. " +
+			"Let those finish first, or afterwards move it to the start with the action penstock_move_consumer."},
 	Frees: func(state, _ kind.Values) []string {
 		return []string{Stream.Key(kind.Values{"account": state["account"], "name": state["stream"]})}
 	},
