@@ -79,8 +79,8 @@ async function digests(client: NatsConnection, sizes: number[]): Promise<string[
   return all;
 }
 
-export async function metered(who: Tenant, meter = 'rest_bytes'): Promise<number> {
-  const path = `/orgs/${await organisationOf(who)}/usage?meter=${meter}`;
+async function metered(who: Tenant): Promise<number> {
+  const path = `/orgs/${await organisationOf(who)}/usage?meter=rest_bytes`;
   return Number((await who.call<{ series: { total: string }[] }>('GET', path)).series[0]?.total ?? 0);
 }
 

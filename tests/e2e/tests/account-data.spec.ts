@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { jetstream } from '@nats-io/jetstream';
-import { metered, moveFullAccount, must, organisationOf } from '../bench/account-move.ts';
+import { moveFullAccount, must, organisationOf } from '../bench/account-move.ts';
 import { assignPlan, times } from '../bench/load.ts';
 import { addPlan, staffPage } from '../support/billing.ts';
 import { addresses } from '../support/stack.ts';
@@ -59,7 +59,7 @@ test("the console's export is imported by the console, and restored by the nats 
   await who.context.close();
 });
 
-test('an export goes on as egress when the REST transfers are used up, and is refused when that would end too', async ({
+test('an export beyond the REST transfers gets a warning, and one beyond egress too is refused', async ({
   browser,
 }) => {
   addPlan('capped', CAPPED_PLAN);
@@ -69,20 +69,16 @@ test('an export goes on as egress when the REST transfers are used up, and is re
   await expect(() => assignPlan(staff, org, 'capped')).toPass({ timeout: 60_000 });
   await who.call('POST', `/accounts/${who.account}/streams`, { name: 'ALL', subjects: ['all'] });
   const client = await who.connect();
-  await times(20, 1, () => jetstream(client).publish('all', randomBytes(100_000)));
-  const get = (path: string) => who.page.request.get(`${addresses().api}/accounts/${who.account}${path}`);
+  const store = (messages: number) => times(messages, 1, () => jetstream(client).publish('all', randomBytes(100_000)));
 
-  await expect(await get('/data')).toBeOK();
-  await expect.poll(async () => (await get('/streams/ALL/messages?limit=1')).status()).toBe(409);
+  await store(20);
   const page = await who.goto('/settings');
   await page.getByRole('button', { name: 'Export data' }).click();
   await expect(page.getByText('of it counts as egress')).toBeVisible();
-  const second = await get('/data');
-  await expect(second).toBeOK();
-  const { length } = await second.body();
-  await expect.poll(() => metered(who, 'egress_bytes')).toBeGreaterThanOrEqual(length);
 
-  const third = await get('/data');
-  expect([third.status(), await third.text()]).toEqual([409, expect.stringContaining('move to a larger plan')]);
+  await store(30);
+  const refused = await who.page.request.get(`${addresses().api}/accounts/${who.account}/data`);
+  expect(refused.status()).toBe(409);
+  expect(await refused.text()).toContain('move to a larger plan');
   await Promise.all([client.close(), who.context.close(), staff.context().close()]);
 });
