@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.RealBrokerProfile;
@@ -12,6 +13,7 @@ import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,9 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @TestProfile(RealBrokerProfile.class)
 class RealMirrorsTest extends ApiTest {
+    @Inject
+    JetStream jetStream;
+
     private Tenant tenant;
     private ApiClient api;
     private String streams;
@@ -145,7 +150,8 @@ class RealMirrorsTest extends ApiTest {
         created(streams, Map.of("name", "LIVE", "mirror", Map.of("name", "ORDERS")));
         until(api, streams + "/LIVE?include_status=true", "status.mirror.last_seq", "2");
         for (String name : List.of("COPY", "ALL")) {
-            assertThat(client.ask("$JS.API.STREAM.INFO." + name, "")
+            assertThat(jetStream
+                            .ensure(tenant.account(), "STREAM.INFO." + name, null)
                             .at("/state/messages")
                             .asInt())
                     .isEqualTo(1);
