@@ -214,7 +214,7 @@ var seedForm = regexp.MustCompile(`(?i)^S.{49}|S[OAUNCX][A-Z2-7]{56}`)
 
 func (k keyRule) Describe() string { return k.what }
 
-// LineBreaks removes what released configurations may have in a key.
+// LineBreaks removes line breaks from a key. Earlier releases accepted keys that have them.
 var LineBreaks = strings.NewReplacer("\r", "", "\n", "")
 
 // IsPublicKey tells whether the key is valid and of an algorithm that the service knows.

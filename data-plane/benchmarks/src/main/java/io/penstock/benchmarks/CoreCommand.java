@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -72,15 +71,7 @@ final class CoreCommand implements Callable<Integer> {
     }
 
     /** The CLI says nothing when its subscriptions stand; both servers get the same generous moment. */
-    static void awaitSubscribers() {
-        pause(Duration.ofMillis(700));
-    }
-
-    /** Waits for something that shows no sign from outside. */
-    static void pause(Duration time) {
-        long until = System.nanoTime() + time.toNanos();
-        while (until - System.nanoTime() > 0) {
-            LockSupport.parkNanos(until - System.nanoTime());
-        }
+    static void awaitSubscribers() throws InterruptedException {
+        Period.elapse(Duration.ofMillis(700));
     }
 }

@@ -52,7 +52,7 @@ final class ReadingLoads {
 
     Round coldReplay() throws IOException, InterruptedException {
         messages();
-        CoreCommand.pause(BLOCK_CACHE);
+        Period.elapse(BLOCK_CACHE);
         for (Node node : cluster.nodes()) {
             Programs.evictFromPageCache(node.store());
         }
