@@ -14,6 +14,14 @@ test.afterEach(() => {
   if (test.info().status !== 'passed') up();
 });
 
+test("the commands of the guide's regions page work", async ({ browser }) => {
+  const reader = await apiTenant(browser, 'reader');
+  const steps = examples('regions.md');
+  expect(steps).not.toEqual([]);
+  await runExample(steps.join('\n'), readerFolder(), await readerEnvironment(reader));
+  await reader.context.close();
+});
+
 test("the commands of the guide's failover page work", async ({ browser }) => {
   const reader = await apiTenant(browser, 'reader');
   const NATS_URL = addresses()

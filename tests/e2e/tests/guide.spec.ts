@@ -16,8 +16,8 @@ const work = readerFolder();
 const pages = [...readFileSync(join(guide, 'README.md'), 'utf8').matchAll(/^\| \[.*?\]\((.*?)\)/gm)].map(
   (match) => match[1] ?? '',
 );
-/** This page needs two regions, so account-failover.regions.ts runs it. */
-const FAILOVER_PAGE = 'failover.md';
+/** These pages need two regions, so account-failover.regions.ts runs them. */
+const REGION_PAGES = ['regions.md', 'failover.md'];
 
 let reader: Tenant;
 let env: NodeJS.ProcessEnv;
@@ -69,7 +69,7 @@ test('the contents name every page of the guide', () => {
   expect([...pages, 'README.md'].sort()).toEqual(readdirSync(guide).sort());
 });
 
-for (const page of pages.filter((name) => name !== FAILOVER_PAGE && examples(name).length > 0)) {
+for (const page of pages.filter((name) => !REGION_PAGES.includes(name) && examples(name).length > 0)) {
   test(`the commands of ${page} work`, async () => {
     for (const example of examples(page)) await run(example);
   });
