@@ -38,7 +38,7 @@ java() {
 command=${1:-help}
 [ $# -eq 0 ] || shift
 case $command in
-  up | down | status | logs | token | node | region | drill | clock)
+  up | down | status | logs | token | trial | node | region | drill | clock)
     java -Xmx384m -Dpenstock.root="$root" -Dpenstock.command="$0" -jar "$root/lib/local-stack/penstock-local-stack.jar" "$command" "$@"
     ;;
   admin) exec "$root/bin/penstock-admin" "$@" ;;

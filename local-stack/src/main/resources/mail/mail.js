@@ -10,7 +10,7 @@ function show(mail) {
   const text = byId('text');
   frame.hidden = !mail.html;
   text.hidden = Boolean(mail.html);
-  if (mail.html) frame.src = `/api/messages/${encodeURIComponent(mail.id)}/html`;
+  if (mail.html) frame.src = `api/messages/${encodeURIComponent(mail.id)}/html`;
   else text.textContent = mail.text;
 }
 
@@ -29,7 +29,7 @@ function entry(mail) {
 }
 
 async function refresh() {
-  const answer = await fetch('/api/messages');
+  const answer = await fetch('api/messages');
   const mails = await answer.json();
   byId('list').replaceChildren(...mails.map(entry));
   byId('empty').hidden = mails.length > 0;

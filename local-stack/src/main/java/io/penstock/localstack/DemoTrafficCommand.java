@@ -19,17 +19,21 @@ final class DemoTrafficCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Stack stack = home.startedStack();
+        run(home.startedStack());
+        return 0;
+    }
+
+    static void run(Stack stack) throws Exception {
         Demo demo = new Demo(stack);
         WebhookReceiver.start(demo.webhook());
         Traffic traffic = new Traffic(demo.connect(), new Random());
         traffic.start();
         String devicePassword = demo.login().devicePassword();
         if (devicePassword != null) {
-            Thread.ofPlatform().daemon().start(new Scale(URI.create(stack.mqttUrl()), devicePassword, new Random()));
+            URI broker = URI.create(stack.defaultRegion().mqttUrls().getFirst());
+            Thread.ofPlatform().daemon().start(new Scale(broker, devicePassword, new Random()));
         }
         demo.markReady();
         traffic.run();
-        return 0;
     }
 }

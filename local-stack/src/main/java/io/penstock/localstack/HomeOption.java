@@ -1,11 +1,14 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Published;
 import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.service.Stack;
+import io.penstock.localstack.trial.OwnAddress;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The option every command shares. */
@@ -38,6 +41,9 @@ final class HomeOption {
 
     Stack stack(StackState state) {
         StackHome folder = home();
-        return new Stack(Programs.launchedFrom(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        Optional<Published> published = Published.load(folder.published());
+        published.ifPresent(OwnAddress::install);
+        return new Stack(
+                Programs.launchedFrom(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()), published);
     }
 }

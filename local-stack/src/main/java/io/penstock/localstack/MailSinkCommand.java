@@ -28,10 +28,14 @@ final class MailSinkCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        start(folder, smtpPort, webPort);
+        new CountDownLatch(1).await();
+        return 0;
+    }
+
+    static void start(Path folder, int smtpPort, int webPort) throws IOException {
         MailBox box = new MailBox(folder);
         new SmtpListener(box, smtpPort).start();
         new MailPages(box, webPort).start();
-        new CountDownLatch(1).await();
-        return 0;
     }
 }

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             DrillCommand.class,
             TokenCommand.class,
             ClockCommand.class,
+            TrialCommand.class,
             DemoTrafficCommand.class,
             MailSinkCommand.class
         })

@@ -141,7 +141,7 @@ final class Starter {
         out.printf(format + "%n", values);
     }
 
-    private static String tail(Path log) {
+    static String tail(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);
             return "    "

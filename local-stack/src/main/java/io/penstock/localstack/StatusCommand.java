@@ -96,7 +96,7 @@ final class StatusCommand implements Callable<Integer> {
                 stack.clientUrl(),
                 stack.websocketUrl(),
                 stack.monitorUrl(),
-                stack.mailUrl(),
+                stack.mailPageUrl(),
                 stack.leafUrl(),
                 stack.mqttUrl(),
                 Stack.DOMAIN,

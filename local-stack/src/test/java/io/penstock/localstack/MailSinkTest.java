@@ -2,6 +2,7 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.mail.MailBox;
 import io.penstock.localstack.mail.MailPages;
@@ -12,6 +13,7 @@ import jakarta.mail.Transport;
 import jakarta.mail.internet.MimeMessage;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -41,6 +43,18 @@ class MailSinkTest {
 
         assertThat(listed).contains("Your code is 123456", "ada@example.com", "Welcome <b>there</b>");
         assertThat(get("/")).contains("<title>Mail");
+    }
+
+    @Test
+    void servesAMailsHtmlWithoutThePagesOriginOrAddress() throws Exception {
+        send("Reset", "<a href=\"http://localhost/\">Choose a password</a>");
+        String id =
+                new ObjectMapper().readTree(get("/api/messages")).at("/0/id").asText();
+
+        HttpHeaders headers = request("/api/messages/" + id + "/html").headers();
+
+        assertThat(headers.allValues("Content-Security-Policy")).anyMatch(policy -> policy.startsWith("sandbox"));
+        assertThat(headers.allValues("Referrer-Policy")).containsExactly("no-referrer");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.service.Postgres;
 import io.penstock.localstack.service.Stack;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,10 +23,15 @@ class PostgresTest {
     Path folder;
 
     @Test
-    void startsDurableAndWithOneDatabaseAService() throws Exception {
+    void startsDurableDespiteAStaleLock() throws Exception {
         StackHome home = StackHome.at(folder);
         Stack stack = new Stack(folder, home, Ports.random(1, 1), Secrets.loadOrCreate(home.secrets()));
         Postgres postgres = new Postgres(stack);
+        postgres.prepare();
+        // A killed server's lock file, whose pid now belongs to a process that PostgreSQL does not recognise.
+        Process other = new ProcessBuilder("sleep", "600").start();
+        Path lock = home.data("postgres").resolve("cluster/postmaster.pid");
+        Files.writeString(lock, other.pid() + "\n");
         postgres.prepare();
         Process process = Detached.start(postgres.process(), home.log("postgres"));
         try {
@@ -37,10 +43,13 @@ class PostgresTest {
             }
             postgres.afterStart();
             postgres.afterStart();
+            postgres.prepare();
 
+            assertThat(lock).as("the lock file of a running server").exists();
             assertThat(setting(stack, "fsync")).isEqualTo("on");
             assertThat(setting(stack, "synchronous_commit")).isEqualTo("on");
         } finally {
+            other.destroy();
             process.destroy();
             assertThat(process.waitFor()).isZero();
         }

@@ -82,6 +82,27 @@ public record Programs(Path root, boolean packaged) {
         return packaged ? Optional.of(root.resolve("lib/postgresql-server")) : Optional.empty();
     }
 
+    /** The SQL that creates Keycloak's tables faster than its migrations do. Only the trial image has it. */
+    public Optional<Path> keycloakSchema() {
+        return trained("keycloak.sql");
+    }
+
+    /** The JVM options with which a service maps its classes instead of loading them. Only the trial image has any. */
+    public List<String> startUpOptions(String service) {
+        return trained(service + ".jsa")
+                .map(classes -> List.of(
+                        "-XX:SharedArchiveFile=" + classes,
+                        "-XX:+UseCompactObjectHeaders",
+                        // At its own address, the archive's pages stay in the page cache and are not copied.
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:ArchiveRelocationMode=0"))
+                .orElse(List.of());
+    }
+
+    private Optional<Path> trained(String file) {
+        return Optional.of(root.resolve("lib/trial").resolve(file)).filter(Files::exists);
+    }
+
     /** One message for each program that a start needs and that is not there. */
     public List<String> missing() {
         String remedy = packaged ? " is missing: unpack the archive again" : " is not built: run ./penstock build";

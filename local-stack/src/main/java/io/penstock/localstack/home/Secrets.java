@@ -59,6 +59,11 @@ public record Secrets(
         return derivedPassword("staff login");
     }
 
+    /** The secret in the address of a trial's mail page. */
+    public String mailPage() {
+        return derivedPassword("mail page");
+    }
+
     /** Base64 of the 32 bytes that sign requests from the control plane to billing. */
     public String billingStatement() {
         return Base64.getEncoder().encodeToString(derived("billing statement"));

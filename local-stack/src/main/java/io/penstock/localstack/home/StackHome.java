@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  *      secrets.json      passwords and keys made at the first start (0600)
  *      plans.yaml        the plan catalogue, copied at the first start
  *      admin.properties  the settings of penstock-admin for this stack (0600)
+ *      published.json    only in a trial: its addresses outside the container
  *      logs/NAME.log     one log a service
  *      data/NAME/        what survives down and up
  *      cache/            unpacked PostgreSQL, Keycloak's folder
@@ -56,6 +57,10 @@ public record StackHome(Path root) {
 
     public Path adminSettings() {
         return root.resolve("admin.properties");
+    }
+
+    public Path published() {
+        return root.resolve("published.json");
     }
 
     public Path catalog() {

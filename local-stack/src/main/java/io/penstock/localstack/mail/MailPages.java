@@ -18,6 +18,10 @@ import java.util.concurrent.Executors;
 public final class MailPages {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String MESSAGES = "/api/messages";
+    private static final String POLICY = "Content-Security-Policy";
+    /** In a trial, this page has the console's origin. A mail must not get it, even when it is opened outside its frame. */
+    private static final String SANDBOX =
+            "sandbox allow-popups allow-popups-to-escape-sandbox allow-top-navigation-by-user-activation";
 
     private final MailBox box;
     private final HttpServer server;
@@ -65,6 +69,7 @@ public final class MailPages {
         if (mail == null) {
             send(exchange, 404, "application/json", "{\"error\":\"there is no such mail\"}");
         } else if (parts.length == 2 && parts[1].equals("html")) {
+            exchange.getResponseHeaders().add(POLICY, SANDBOX);
             send(exchange, 200, "text/html", mail.html());
         } else {
             send(exchange, 200, "application/json", JSON.writeValueAsString(mail));
@@ -75,10 +80,10 @@ public final class MailPages {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
+        // In a trial, the page's address is a secret.
+        exchange.getResponseHeaders().set("Referrer-Policy", "no-referrer");
         exchange.getResponseHeaders()
-                .set(
-                        "Content-Security-Policy",
-                        "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:");
+                .add(POLICY, "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:");
         exchange.sendResponseHeaders(status, bytes.length);
         try (OutputStream out = exchange.getResponseBody()) {
             out.write(bytes);

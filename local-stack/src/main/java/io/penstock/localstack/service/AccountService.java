@@ -50,7 +50,7 @@ public final class AccountService implements Service {
         variables.put("PENSTOCK_KEYSTORE_KEK_FILE", folder.resolve("kek").toString());
         variables.put("PENSTOCK_BOOTSTRAP_DIR", publicFiles(stack).toString());
         variables.putAll(stack.brokerVariables());
-        return QuarkusApplication.start(stack.programs().accountService(), folder, variables);
+        return QuarkusApplication.start(stack, name(), stack.programs().accountService(), variables);
     }
 
     @Override

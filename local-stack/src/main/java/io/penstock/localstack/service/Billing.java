@@ -55,7 +55,7 @@ public final class Billing implements Service {
         variables.putAll(stack.brokerVariables());
         variables.put("PENSTOCK_CATALOG_FILE", stack.home().catalog().toString());
         variables.put("PENSTOCK_CLOCK_MOVABLE", "true");
-        return QuarkusApplication.start(stack.programs().billing(), stack.home().data(name()), variables);
+        return QuarkusApplication.start(stack, name(), stack.programs().billing(), variables);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.penstock.localstack.service;
 
 import io.penstock.localstack.home.NodePorts;
 import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Published;
 import io.penstock.localstack.home.Region;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.process.Java;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -51,13 +53,13 @@ public final class BrokerNode implements Service {
                 # Written at every start by penstock up; edit the copy you start yourself, not this file.
                 server_name: %s
                 server_tags: ["az:%s"]
-                listen: "127.0.0.1:%d"
+                %s
                 http: "127.0.0.1:%d"
                 max_payload: 8MB
                 # A Java client with little processor time needs several seconds for its first login.
                 authorization { timeout: 10 }
                 websocket {
-                  listen: "127.0.0.1:%d"
+                  %s
                   no_tls: true
                   compression: true
                 }
@@ -79,9 +81,9 @@ public final class BrokerNode implements Service {
                 %s""".formatted(
                         name(),
                         Ports.zone(index),
-                        ports().client(),
+                        listener(ports().client(), "client_advertise", Published::nats),
                         ports().monitor(),
-                        ports().websocket(),
+                        listener(ports().websocket(), "advertise", Published::websocket),
                         folder.resolve("store"),
                         stack.home().data("archive").resolve(region().name()),
                         Stack.DOMAIN,
@@ -94,6 +96,19 @@ public final class BrokerNode implements Service {
         } catch (IOException e) {
             throw new StackException("the node's configuration cannot be written: " + e.getMessage(), e);
         }
+    }
+
+    /** A listener for tenants. Only those of a trial are open beyond loopback. */
+    private String listener(int port) {
+        return "listen: \"%s:%d\"".formatted(stack.published().isPresent() ? "0.0.0.0" : "127.0.0.1", port);
+    }
+
+    /** The same, and for a trial the key that tells clients its public address. */
+    private String listener(int port, String advertiseKey, ToIntFunction<Published> publicPort) {
+        return listener(port)
+                + stack.published()
+                        .map(at -> ", %s: \"%s:%d\"".formatted(advertiseKey, at.host(), publicPort.applyAsInt(at)))
+                        .orElse("");
     }
 
     /** The file is missing until an account-service with metering has started once. */
@@ -154,12 +169,14 @@ public final class BrokerNode implements Service {
 
     /** A node of an earlier release's stack has no MQTT port until the next {@code up}. */
     private String mqtt() {
-        return ports().mqtt() == 0 ? "" : "mqtt { listen: \"127.0.0.1:" + ports().mqtt() + "\" }\n";
+        return ports().mqtt() == 0 ? "" : "mqtt { " + listener(ports().mqtt()) + " }\n";
     }
 
     /** A node of an earlier release's stack has no leaf port until the next {@code up}. */
     private String leafNodes() {
-        return ports().leaf() == 0 ? "" : "leafnodes { listen: \"127.0.0.1:" + ports().leaf() + "\" }\n";
+        return ports().leaf() == 0
+                ? ""
+                : "leafnodes { " + listener(ports().leaf(), "advertise", Published::leaf) + " }\n";
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class ControlPlane implements Service {
         variables.put("PENSTOCK_BILLING_URL", stack.billingUrl());
         variables.put("PENSTOCK_BILLING_SECRET", stack.secrets().billingStatement());
         variables.put("PENSTOCK_PUBLIC_URL", stack.consoleUrl());
-        variables.put("PENSTOCK_IDENTITY_URL", stack.keycloakUrl());
+        variables.put("PENSTOCK_IDENTITY_URL", stack.signInUrl());
         stack.programs().console().ifPresent(files -> variables.put("PENSTOCK_CONSOLE_DIRECTORY", files.toString()));
         regions(variables);
         Map.of("PENSTOCK_HISTORY_INTERVAL", "5s", "PENSTOCK_HISTORY_IDLE_INTERVAL", "5m")
@@ -52,8 +52,7 @@ public final class ControlPlane implements Service {
         variables.put(
                 "PENSTOCK_STREAMS_PRODUCTION_REPLICAS",
                 Integer.toString(stack.ports().nodesPerRegion()));
-        return QuarkusApplication.start(
-                stack.programs().controlPlane(), stack.home().data(name()), variables);
+        return QuarkusApplication.start(stack, name(), stack.programs().controlPlane(), variables);
     }
 
     private void regions(Map<String, String> variables) {
@@ -66,6 +65,12 @@ public final class ControlPlane implements Service {
             variables.put(key.apply("WEBSOCKET_URLS"), region.websocketUrl());
             variables.put(key.apply("LEAF_URLS"), String.join(",", region.leafUrls()));
             variables.put(key.apply("MQTT_URLS"), String.join(",", region.mqttUrls()));
+        }
+        if (stack.published().isPresent()) {
+            variables.put("PENSTOCK_CLIENT_URLS", stack.clientUrl());
+            variables.put("PENSTOCK_WEBSOCKET_URLS", stack.websocketUrl());
+            variables.put("PENSTOCK_LEAF_URLS", stack.leafUrl());
+            variables.put("PENSTOCK_MQTT_URLS", stack.mqttUrl());
         }
     }
 

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The demo tenant and the process that makes its traffic. Only {@code up --demo} starts it. */
+/** The demo tenant and the process that makes its traffic. Only {@code up --demo} and the trial start it. */
 public final class Demo implements Service {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(30);
@@ -57,6 +57,11 @@ public final class Demo implements Service {
         Tenant tenant = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "demo", "Demo Shop");
         JsonNode issued = tenant.post("/v1/accounts/" + tenant.account() + "/credentials", Map.of("name", "shop"));
         StackHome.writePrivate(credentials(), issued.get("creds").asText());
+        if (stack.published().isPresent()) {
+            Map<String, String> request = Map.of("name", "cli", "format", "password");
+            JsonNode token = tenant.post("/v1/accounts/" + tenant.account() + "/credentials", request);
+            StackHome.writePrivate(tokenFile(), token.get("password").asText());
+        }
         createShop();
         Integrations integrations = new Integrations(tenant);
         integrations.addSchema();
@@ -130,6 +135,19 @@ public final class Demo implements Service {
         } catch (IOException e) {
             throw new StackException(loginFile() + " cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    /** A trial's token for clients, which cannot read the credentials file in its container. */
+    public String token() {
+        try {
+            return Files.readString(tokenFile());
+        } catch (IOException e) {
+            throw new StackException(tokenFile() + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private Path tokenFile() {
+        return stack.home().root().resolve("demo.token");
     }
 
     private Path loginFile() {

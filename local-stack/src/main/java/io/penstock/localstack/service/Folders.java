@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Folders with all that is in them. */
-final class Folders {
+public final class Folders {
     private Folders() {}
 
     /** Copies a folder into another. The copies are writable even if the originals are not. */
@@ -35,7 +35,7 @@ final class Folders {
     }
 
     /** Removes a folder; one that is not there is removed already. */
-    static void remove(Path folder) throws IOException {
+    public static void remove(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;
         }

@@ -31,6 +31,7 @@ public final class Keycloak implements Service {
     @Override
     public void prepare() {
         new KeycloakInstallation(stack).prepare();
+        stack.programs().keycloakSchema().ifPresent(new Postgres(stack)::createKeycloakTables);
     }
 
     @Override
@@ -46,7 +47,9 @@ public final class Keycloak implements Service {
                         "--http-host=127.0.0.1",
                         "--http-port=" + stack.ports().keycloak(),
                         "--http-management-port=" + stack.ports().keycloakHealth(),
-                        "--hostname=" + stack.keycloakUrl(),
+                        "--hostname=" + stack.signInUrl(),
+                        // The control plane cannot reach a trial's public address.
+                        "--hostname-backchannel-dynamic=" + stack.published().isPresent(),
                         "--cache=local",
                         // Creates each index without checking its table's size, which is slow on a first start.
                         "--spi-connections-liquibase--quarkus--index-creation-threshold=0",
@@ -59,7 +62,8 @@ public final class Keycloak implements Service {
     private Map<String, String> environment() {
         Map<String, String> variables = new HashMap<>();
         variables.put("JAVA_HOME", Java.home().toString());
-        variables.put("JAVA_OPTS", MEMORY);
+        variables.put(
+                "JAVA_OPTS", MEMORY + " " + String.join(" ", stack.programs().startUpOptions(name())));
         variables.put("KC_DB_PASSWORD", stack.secrets().keycloakDatabase());
         variables.put("KC_BOOTSTRAP_ADMIN_USERNAME", "admin");
         variables.put("KC_BOOTSTRAP_ADMIN_PASSWORD", stack.secrets().keycloakAdmin());

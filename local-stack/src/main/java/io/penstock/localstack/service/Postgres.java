@@ -63,6 +63,26 @@ public final class Postgres implements Service {
         if (!Files.exists(data.resolve("PG_VERSION"))) {
             initialise(binaries, data);
         }
+        removeStaleLock(data);
+    }
+
+    /** PostgreSQL refuses to start if any process has the pid in its lock file, which is likely in a new container. */
+    private static void removeStaleLock(Path data) {
+        Path lock = data.resolve("postmaster.pid");
+        try {
+            if (Files.exists(lock)
+                    && !worksIn(Files.readString(lock).lines().findFirst().orElse(""), data)) {
+                Files.deleteIfExists(lock);
+            }
+        } catch (IOException e) {
+            throw new StackException(lock + " is left from an earlier start and cannot be removed: " + e, e);
+        }
+    }
+
+    /** A running server's working directory is its data folder. */
+    private static boolean worksIn(String pid, Path data) throws IOException {
+        Path directory = Path.of("/proc", pid.strip(), "cwd");
+        return Files.exists(directory) && Files.isSameFile(directory, data);
     }
 
     private Path binaries() {
@@ -167,6 +187,21 @@ public final class Postgres implements Service {
             }
         } catch (SQLException e) {
             throw new StackException("the schema of " + database + " cannot be made: " + e.getMessage(), e);
+        }
+    }
+
+    /** Runs the script in one transaction as Keycloak's role, unless Keycloak has tables. */
+    void createKeycloakTables(Path script) {
+        try (Connection connection = connect("keycloak")) {
+            if (!exists(connection, "select 1 from pg_tables where schemaname = ?", "public")) {
+                connection.setNetworkTimeout(Runnable::run, (int) startLimit().toMillis());
+                connection.setAutoCommit(false);
+                execute(connection, "set role keycloak");
+                execute(connection, Files.readString(script));
+                connection.commit();
+            }
+        } catch (IOException | SQLException e) {
+            throw new StackException("Keycloak's tables cannot be made from " + script + ": " + e.getMessage(), e);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Map;
 final class QuarkusApplication {
     private QuarkusApplication() {}
 
-    static ProcessSpec start(Path jar, Path folder, Map<String, String> variables) {
+    static ProcessSpec start(Stack stack, String name, Path jar, Map<String, String> variables) {
         List<String> command = new ArrayList<>(List.of(
                 Java.executable(),
                 "-Xms32m",
@@ -21,12 +21,13 @@ final class QuarkusApplication {
                 "-XX:+ExitOnOutOfMemoryError",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Djava.util.logging.manager=org.jboss.logmanager.LogManager"));
+        command.addAll(stack.programs().startUpOptions(name));
         String options =
                 System.getenv().getOrDefault("PENSTOCK_SERVICE_JAVA_OPTS", "").strip();
         if (!options.isEmpty()) {
             command.addAll(List.of(options.split("\\s+", -1)));
         }
         command.addAll(List.of("-jar", jar.toString()));
-        return new ProcessSpec(command, folder, variables);
+        return new ProcessSpec(command, stack.home().data(name), variables);
     }
 }

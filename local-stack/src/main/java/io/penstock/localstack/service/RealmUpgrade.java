@@ -14,10 +14,10 @@ import java.util.Map;
 final class RealmUpgrade {
     private RealmUpgrade() {}
 
-    /** Runs once for each realm file and database. The marker is beside PostgreSQL's data, so it goes with them. */
+    /** Runs once for each realm file and database, and when the console's address changes. The marker is beside PostgreSQL's data, so it goes with them. */
     static void run(Stack stack, Path installation) {
         Path applied = stack.home().data("postgres").resolve("realm-applied-" + installation.getFileName());
-        if (Files.exists(applied)) {
+        if (stack.consoleUrl().equals(read(applied))) {
             return;
         }
         List<String> command = List.of(
@@ -38,9 +38,17 @@ final class RealmUpgrade {
         Detached.run(
                 new ProcessSpec(command, installation, variables), stack.home().log("realm"));
         try {
-            Files.createFile(applied);
+            Files.writeString(applied, stack.consoleUrl());
         } catch (IOException e) {
             throw new StackException(applied + " cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    private static String read(Path marker) {
+        try {
+            return Files.exists(marker) ? Files.readString(marker) : "";
+        } catch (IOException e) {
+            throw new StackException(marker + " cannot be read: " + e.getMessage(), e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.localstack.service;
 
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Published;
 import io.penstock.localstack.home.Region;
 import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.home.StackException;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,13 +24,19 @@ import java.util.stream.Stream;
  *
  * @param root the checkout or the unpacked archive
  * @param home where data, logs and state are
+ * @param published present for a trial, whose users are outside its container
  */
-public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
+public record Stack(Path root, StackHome home, Ports ports, Secrets secrets, Optional<Published> published) {
     /** The JetStream domain of every node, by which leaf nodes reach the streams here. */
     public static final String DOMAIN = "penstock";
 
     /** The regions of a stack that has more than one. */
     public static final List<String> REGION_NAMES = List.of("east", "west");
+
+    /** A stack that listens only on loopback. */
+    public Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
+        this(root, home, ports, secrets, Optional.empty());
+    }
 
     public Programs programs() {
         return Programs.at(root);
@@ -84,6 +92,8 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     public List<Service> services() {
         List<Service> services = new ArrayList<>(
                 List.of(new Postgres(this), new MailSink(this), new AccountService(this), new Keycloak(this)));
+        // A trial's first process is its mail sink.
+        services.removeIf(service -> service instanceof MailSink && published.isPresent());
         services.addAll(nodes());
         services.addAll(List.of(new Billing(this), new ControlPlane(this)));
         IntStream.range(0, ports.regions()).forEach(region -> services.add(new ConnectorWorker(this, region)));
@@ -91,7 +101,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     }
 
     public String consoleUrl() {
-        return "http://localhost:" + ports.console();
+        return published.map(Published::consoleUrl).orElse("http://localhost:" + ports.console());
     }
 
     /** The first is the default region. */
@@ -135,11 +145,11 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     }
 
     public String clientUrl() {
-        return defaultRegion().clientUrl();
+        return published.map(at -> at.url("nats", at.nats())).orElseGet(defaultRegion()::clientUrl);
     }
 
     public String websocketUrl() {
-        return defaultRegion().websocketUrl();
+        return published.map(at -> at.url("ws", at.websocket())).orElseGet(defaultRegion()::websocketUrl);
     }
 
     public String monitorUrl() {
@@ -148,16 +158,32 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
 
     /** Null until {@code up} has given the nodes of an earlier release their MQTT ports. */
     public String mqttUrl() {
-        return defaultRegion().mqttUrls().stream().findFirst().orElse(null);
+        return published
+                .map(at -> at.url("mqtt", at.mqtt()))
+                .or(defaultRegion().mqttUrls().stream()::findFirst)
+                .orElse(null);
     }
 
     /** Null until {@code up} has given the nodes of an earlier release their leaf ports. */
     public String leafUrl() {
-        return defaultRegion().leafUrls().stream().findFirst().orElse(null);
+        return published
+                .map(at -> at.url("nats-leaf", at.leaf()))
+                .or(defaultRegion().leafUrls().stream()::findFirst)
+                .orElse(null);
     }
 
     public String mailUrl() {
         return "http://localhost:" + ports.mail();
+    }
+
+    /** The mail page as a browser reaches it. */
+    public String mailPageUrl() {
+        return published.isPresent() ? consoleUrl() + "/mail/" + secrets.mailPage() + "/" : mailUrl();
+    }
+
+    /** Keycloak as a browser reaches it. */
+    public String signInUrl() {
+        return published.isPresent() ? consoleUrl() : keycloakUrl();
     }
 
     public String billingUrl() {
