@@ -248,8 +248,8 @@ require() {
 suite_tools() {
   case $1 in
     lint) echo java maven node go python git shellcheck ;;
-    console-lint | console-unit) echo node ;;
-    console-browser) echo node chromium ;;
+    console-lint | console-unit | manual) echo node ;;
+    console-browser | manual-browser) echo node chromium ;;
     provider | provider-core) echo go terraform ;;
     build) echo java maven node ;;
     *) echo java maven node go kill openssl ;;
@@ -292,7 +292,7 @@ runnable_suites() {
   local suite tool tools titles runnable='' blocking=''
   for suite in "$@"; do
     case $suite in
-      console-* | provider*) ;;
+      console-* | manual* | provider*) ;;
       unit-services | accounts-core | generated | services) need_linux "the suite $suite" x86_64 ;;
       *) need_linux "the suite $suite" "x86_64 aarch64" ;;
     esac
@@ -329,6 +329,7 @@ prepare_suites() {
     case $suite in
       connectors | shots) install_kafka ;;
       e2e) install_kafka; install_nsc ;;
+      manual*) install_manual_packages ;;
       snippets) install_nsc ;;
       services) install_stripe_mock ;;
       lint) install_staticcheck; install_actionlint ;;

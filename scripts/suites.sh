@@ -2,6 +2,7 @@
 . "$ROOT/scripts/tools.sh"
 . "$ROOT/scripts/terraform.sh"
 . "$ROOT/scripts/lint.sh"
+. "$ROOT/scripts/manual.sh"
 . "$ROOT/scripts/skips.sh"
 . "$ROOT/scripts/junit.sh"
 

@@ -59,7 +59,9 @@ class TestCommandTest {
     @Test
     void checkLintsAndTestDoesNot() throws Exception {
         assertThat(run("export FAILING=console-lint; run_checks", 1)).containsPattern("FAILED +console-lint");
-        assertThat(ran()).map(line -> line.split(" ")[0]).containsExactlyInAnyOrder("build", "lint", "console-lint");
+        assertThat(ran())
+                .map(line -> line.split(" ")[0])
+                .containsExactlyInAnyOrder("build", "lint", "console-lint", "manual");
 
         Files.delete(root.resolve("ran"));
         run("run_tests", 0);
