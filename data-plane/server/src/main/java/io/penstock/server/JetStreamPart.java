@@ -143,9 +143,11 @@ final class JetStreamPart {
                     archive,
                     () -> listeners.forEach(broker.accounts()::removeListener));
         } catch (IOException e) {
-            throw new Node.FatalException("Can't start JetStream: could not create storage directory - " + e);
+            throw new Node.FatalException(StoreLocation.explained(
+                    "Can't start JetStream: could not create storage directory - " + e, options.jetStream()));
         } catch (StorageException e) {
-            throw new Node.FatalException("Can't start JetStream: " + e.getMessage());
+            throw new Node.FatalException(
+                    StoreLocation.explained("Can't start JetStream: " + e.getMessage(), options.jetStream()));
         }
     }
 

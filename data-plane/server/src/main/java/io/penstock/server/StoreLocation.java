@@ -1,6 +1,9 @@
 package io.penstock.server;
 
 import io.penstock.server.config.JetStreamSettings;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -21,10 +24,38 @@ final class StoreLocation {
 
     /** Why there can be no store at this place, or null. Changes nothing. */
     static String problem(JetStreamSettings settings) {
+        Path existing = nearestExisting(settings);
+        return Files.isDirectory(existing) ? null : "storage directory is not a directory: " + existing;
+    }
+
+    /** Adds the cause and the remedy to the message of a failed start, if this user may not write to the store. */
+    static String explained(String failure, JetStreamSettings settings) {
+        Path existing = nearestExisting(settings);
+        try {
+            existing.getFileSystem().provider().checkAccess(existing, AccessMode.WRITE, AccessMode.EXECUTE);
+            return failure;
+        } catch (AccessDeniedException _) {
+            return failure + "; user " + user() + " may not write to " + existing
+                    + ": change its owner, or run as its owner (docker run --user)";
+        } catch (IOException _) {
+            return failure;
+        }
+    }
+
+    private static Path nearestExisting(JetStreamSettings settings) {
         Path existing = directory(settings).toAbsolutePath();
         while (existing.getParent() != null && !Files.exists(existing)) {
             existing = existing.getParent();
         }
-        return Files.isDirectory(existing) ? null : "storage directory is not a directory: " + existing;
+        return existing;
+    }
+
+    /** Prefers the user's number, because a container's user has no name on the host. */
+    private static String user() {
+        try {
+            return Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString();
+        } catch (IOException | UnsupportedOperationException _) {
+            return System.getProperty("user.name");
+        }
     }
 }
