@@ -14,7 +14,7 @@ other_components() {
   printf 'pkg:deb/debian/fonts-wqy-microhei@0.2.0-beta-3.1\tApache-2.0\n'
   # The modules that were linked into the provider.
   "$GO" version -m "$1" | awk 'NR == 1 { print "pkg:golang/stdlib@" substr($NF, 3) "\tBSD-3-Clause" } $1 == "dep" { print "pkg:golang/" $2 "@" $3 "\t" }'
-  for package in $({ [ "$BASE" != scratch ] || system_packages; postgres_client_files | debian_packages_of; } | sort -u); do
+  for package in $({ [ "$BASE" != scratch ] || base_packages; { type -P busybox; postgres_client_files; } | debian_packages_of; } | sort -u); do
     dpkg-query --show --showformat "pkg:deb/$(sed -n 's/^ID=//p' /etc/os-release)/\${Package}@\${Version}\t\n" "$package"
   done
   meta=$POSTGRES_BIN/../conda-meta

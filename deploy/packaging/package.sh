@@ -18,6 +18,8 @@ PARTS="archive broker images provider chart bom javadoc"
 . "$PACKAGING/tree.sh"
 # shellcheck source=deploy/packaging/system.sh
 . "$PACKAGING/system.sh"
+# shellcheck source=deploy/packaging/overlays.sh
+. "$PACKAGING/overlays.sh"
 # shellcheck source=deploy/packaging/bom.sh
 . "$PACKAGING/bom.sh"
 
@@ -87,6 +89,7 @@ package_broker() {
 package_images() {
   local base=(--base "$BASE")
   stage_programs
+  stage_overlays
   if [ "$BASE" = scratch ]; then
     stage_system
     base=(--system "$STAGE/system")
@@ -174,6 +177,7 @@ run_package() {
     rm -rf "$RELEASE"
   fi
   [[ ! ${parts[*]} =~ archive|broker|images ]] || need_linkable_jdk
+  [[ ! ${parts[*]} =~ images|bom ]] || require busybox
   rm -rf "$TREE"
   mkdir -p "$RELEASE"
   for part in "${parts[@]}"; do "package_$part"; done

@@ -32,22 +32,28 @@ debian_packages_of() {
 }
 
 make_system() {
-  local file package
+  local file
   while IFS= read -r file; do install -D "$file" "$1$file"; done < <(system_files)
   install -D /bin/sh "$1/bin/sh"
-  mkdir -p "$1/etc" "$1/var/lib/dpkg/status.d"
+  mkdir -p "$1/etc"
   printf 'root:x:0:0:root:/:/bin/sh\npenstock:x:10001:10001:Penstock:/tmp:/bin/sh\n' >"$1/etc/passwd"
   printf 'root:x:0:\npenstock:x:10001:\n' >"$1/etc/group"
   printf 'passwd: files\ngroup: files\nhosts: files dns\n' >"$1/etc/nsswitch.conf"
   cp /etc/os-release "$1/etc"
-  # Scanners read the packages from status.d, as in distroless images.
-  for package in $(system_packages); do
+  describe_packages "$1" "$(base_packages)"
+}
+
+# Writes the status and the copyright of the Debian packages $2 below the root $1. Scanners read status.d, as in distroless images.
+describe_packages() {
+  local package file
+  mkdir -p "$1/var/lib/dpkg/status.d"
+  for package in $2; do
     dpkg-query --status "$package" >"$1/var/lib/dpkg/status.d/$package"
     file=/usr/share/doc/$package/copyright
     [ ! -e "$file" ] || install -D -m 644 "$file" "$1$file"
   done
 }
 
-system_packages() { { echo /bin/sh; system_files; } | debian_packages_of; }
+base_packages() { { echo /bin/sh; system_files; } | debian_packages_of; }
 
 stage_system() { cached system "$(system_files | xargs -d '\n' cksum /bin/sh)" make_system; }

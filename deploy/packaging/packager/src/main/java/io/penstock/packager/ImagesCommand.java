@@ -33,6 +33,9 @@ final class ImagesCommand implements Callable<Integer> {
     private static final String USER = "10001:10001";
     private static final AbsoluteUnixPath ROOT = AbsoluteUnixPath.get("/");
     private static final AbsoluteUnixPath PREFIX = ROOT.resolve("opt/penstock");
+    /** BusyBox is in the last folder, so it only adds the tools that the base lacks. */
+    private static final String PATH = PREFIX + "/bin:" + PREFIX + "/lib/runtime/bin:/usr/bin:/bin:/usr/local/bin";
+
     private static final Instant TIME = FileEntriesLayer.DEFAULT_MODIFICATION_TIME;
 
     @Option(names = "--base", defaultValue = "scratch")
@@ -61,13 +64,13 @@ final class ImagesCommand implements Callable<Integer> {
         Files.createDirectories(into);
         for (Image image : Image.ALL) {
             String name = "penstock/" + image.name() + ":" + release;
-            TarImage archive = TarImage.at(into.resolve(image.name() + "-" + release + ".tar"))
-                    .named(name);
+            Path archive = into.resolve(image.name() + "-" + release + ".tar");
             JibContainer built = describe(image)
-                    .containerize(Containerizer.to(archive)
+                    .containerize(Containerizer.to(TarImage.at(archive).named(name))
                             .setApplicationLayersCache(cache)
                             .setBaseImageLayersCache(cache)
                             .setToolName("penstock"));
+            DockerManifest.append(archive, name, built.getDigest().toString());
             System.err.println(name + " " + built.getDigest());
         }
         return 0;
@@ -80,13 +83,12 @@ final class ImagesCommand implements Callable<Integer> {
                 .setUser(USER)
                 .setWorkingDirectory(ROOT.resolve("tmp"))
                 .setEntrypoint(PREFIX.resolve("bin/" + image.program()).toString())
-                .addEnvironmentVariable("PATH", PREFIX + "/bin:" + PREFIX + "/lib/runtime/bin:/usr/bin:/bin")
+                .addEnvironmentVariable("PATH", PATH)
                 .addEnvironmentVariable("LANG", "C.UTF-8")
                 .addLabel("org.opencontainers.image.title", "Penstock " + image.name())
                 .addLabel("org.opencontainers.image.version", release)
                 .addLabel("org.opencontainers.image.licenses", "Apache-2.0");
-        image.environment().forEach(builder::addEnvironmentVariable);
-        return builder;
+        return image.settings().apply(builder);
     }
 
     /** A registry is asked with the login of Docker's or Podman's configuration file, if there is one. */
@@ -113,6 +115,11 @@ final class ImagesCommand implements Callable<Integer> {
         layers.add(layer(tree, PREFIX, taken, "lib/runtime").build());
         for (String path : image.layers()) {
             layers.add(layer(tree, PREFIX, taken, path).build());
+        }
+        for (String overlay : image.overlays()) {
+            layers.add(layer(tree.resolve("overlays/" + overlay), ROOT, taken, "")
+                    .setName(overlay)
+                    .build());
         }
         layers.add(layer(tree, PREFIX, taken, "LICENSE", "VERSION", "share/plans.yaml", "share/keycloak", "share/sql")
                 .build());

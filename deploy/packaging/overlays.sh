@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# Sourced by package.sh: the files that single images have outside /opt/penstock. Image.java names each image's overlays.
+
+# Health checks and Testcontainers' probes expect Alpine's tools, such as wget, awk and grep.
+stage_busybox_overlay() {
+  local root=$TREE/overlays/busybox busybox applet
+  busybox=$(type -P busybox)
+  install -D "$busybox" "$root/usr/local/bin/busybox"
+  # Jib writes no links. BusyBox runs the applet that a script is named after.
+  for applet in $("$busybox" --list | grep -vx busybox); do
+    echo '#!/usr/local/bin/busybox' >"$root/usr/local/bin/$applet"
+  done
+  chmod +x "$root"/usr/local/bin/*
+  describe_packages "$root" "$(debian_packages_of <<<"$busybox")"
+}
+
+stage_broker_overlay() {
+  local root=$TREE/overlays/broker
+  cp -a "$PACKAGING/broker-image" "$root"
+  # The official images have the program at these paths.
+  printf '#!/bin/sh\nexec /opt/penstock/bin/nats-server "$@"\n' >"$root/nats-server"
+  chmod +x "$root/nats-server"
+  cp "$root/nats-server" "$root/usr/local/bin"
+}
+
+stage_overlays() {
+  stage_busybox_overlay
+  stage_broker_overlay
+}
