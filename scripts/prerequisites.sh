@@ -24,6 +24,7 @@ shellcheck|shellcheck|shellcheck|shellcheck||ShellCheck
 git|git|git|git||git
 openssl|openssl|openssl|openssl||openssl
 strace|strace|strace|strace||strace
+busybox|BusyBox||busybox||busybox
 kill|kill||procps||util-linux
 mkfs.xfs|mkfs.xfs||xfsprogs||xfsprogs
 nft|nft||nftables||nftables
@@ -269,7 +270,7 @@ suite_tools() {
     snippets) echo chromium python terraform prometheus unzip ;;
     recovery) echo chromium python pg_dump ;;
     regions) echo chromium python git terraform ;;
-    workers | deploy*) echo chromium python git ;;
+    workers | containers* | deploy*) echo chromium python git ;;
   esac
 }
 
@@ -298,7 +299,7 @@ runnable_suites() {
     esac
     tools=$(blocking_tools "$suite") titles=''
     for tool in $tools; do titles+=", $(prerequisite "$tool" title)"; done
-    if [[ $suite =~ ^(chaos|upgrade|deploy)$ ]] && ! is_root; then
+    if [[ $suite =~ ^(chaos|upgrade|deploy|containers(:.*)?)$ ]] && ! is_root; then
       left_out "$suite needs root"
     elif [ -n "$tools" ]; then
       blocking+=" $tools"

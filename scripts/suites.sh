@@ -241,6 +241,11 @@ suite_shots() {
   (cd "$ROOT/tests/e2e" && npm run shots)
 }
 
+suite_containers() {
+  . "$ROOT/tests/containers/suite.sh"
+  test_containers "$@"
+}
+
 # Arguments: the parts to run; default all. Each runs in a shell of its own.
 suite_deploy() {
   local part failed= code
@@ -267,7 +272,7 @@ raw_suite() {
   # `up` compiles no tests.
   if needs_build "$1" && [ ! -e "$ALL_STAMP" ]; then build_all; fi
   case $1 in
-    deploy:*) suite_deploy "${1#*:}" ;;
+    containers:* | deploy:*) "suite_${1%%:*}" "${1#*:}" ;;
     *) declare -F "suite_$1" >/dev/null || usage_error "there is no suite \"$1\""; "suite_$1" ;;
   esac
 }

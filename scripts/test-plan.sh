@@ -8,7 +8,7 @@ table_rows() {
   sed -n "/^\[$1\]/,/^\[/p" "$ROOT/scripts/tiers.txt" | sed -E '/^([[#]|$)/d; s/ *\| */|/g'
 }
 
-# $1: a suite, or deploy:PART; $2: the number of the column.
+# $1: a suite, or SUITE:PART; $2: the number of the column.
 suite_cell() { table_rows suites | awk -F'|' -v name="${1%%:*}" -v column="$2" '$1 == name { print $column }'; }
 
 # $1: a pattern for the tiers, such as 'default|1'.
@@ -35,6 +35,7 @@ resolve_suites() {
     members=$(table_rows groups | awk -F'|' -v name="$name" '$1 == name { print $2 }')
     case $name in
       deploy:*) grep -qs "^prove_${name#*:}()" "$ROOT/tests/deploy/${name#*:}.sh" || usage_error "the suite deploy has no part \"${name#*:}\"" ;;
+      containers:*) [ -f "$ROOT/tests/e2e/containers/${name#*:}.containers.ts" ] || usage_error "the suite containers has no part \"${name#*:}\"" ;;
       *) [[ $name != *:* && -n $members$(suite_cell "$name" 1) ]] || usage_error "there is no suite \"$name\"" ;;
     esac
     wanted+=" ${members:-$name}"

@@ -38,7 +38,7 @@ mount_private_files() {
 
 # $1: the sandbox's folder.
 start_podman() {
-  export CONTAINERS_CONF=$1/containers.conf DOCKER_HOST=unix:///run/podman.sock DOCKER_CONFIG=$1/docker
+  export CONTAINERS_CONF=$1/containers.conf DOCKER_HOST=unix:///run/penstock-sandbox.sock DOCKER_CONFIG=$1/docker
   # Podman's default limits can be above the machine's hard limits.
   cat >"$CONTAINERS_CONF" <<TOML
 [containers]
@@ -52,8 +52,10 @@ runtime = "runc"
 network_backend = "netavark"
 network_config_dir = "/var/lib/containers/networks"
 TOML
+  mkdir -p "$DOCKER_CONFIG/cli-plugins"
+  if command -v docker-compose >/dev/null; then ln -s "$(command -v docker-compose)" "$DOCKER_CONFIG/cli-plugins"; fi
   podman system service --time 0 "$DOCKER_HOST" </dev/null >"$1/podman.log" 2>&1 &
-  until [ -S /run/podman.sock ]; do
+  until [ -S /run/penstock-sandbox.sock ]; do
     kill -0 $! 2>/dev/null || die "Podman did not start: $(<"$1/podman.log")"
     sleep 0.1
   done

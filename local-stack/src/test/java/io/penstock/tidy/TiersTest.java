@@ -22,7 +22,7 @@ class TiersTest {
             Pattern.compile("(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b");
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"([^\"]*)\"\\)");
     private static final Pattern OTHER_TEST = Pattern.compile(
-            ".*(_test\\.go|\\.(test|spec|journey|proof|regions|workers|applications|snippets|shots)\\.[a-z]+)");
+            ".*(_test\\.go|\\.(test|spec|journey|proof|regions|workers|applications|snippets|shots|containers)\\.[a-z]+)");
 
     private static List<Path> files;
     private static List<List<String>> suites;
