@@ -33,9 +33,9 @@ jobs:
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: |
-          # The kubelets of two parts need cgroup v1, which GitHub's runners lack.
+          # The suite containers and the kubelets of two parts need cgroup v1, which GitHub's runners lack.
           parts=$(sed -n 's/^prove_\([a-z]*\)() .*/deploy:\1/p' tests/deploy/*.sh | grep -vxE 'deploy:(kubernetes|zones)')
-          suites=$({ ./penstock test all --list | grep -vx deploy; echo "$parts"; } | jq -Rnc '[inputs]')
+          suites=$({ ./penstock test all --list | grep -vxE 'deploy|containers'; echo "$parts"; } | jq -Rnc '[inputs]')
           echo "suites=$suites" >>"$GITHUB_OUTPUT"
 
   test:

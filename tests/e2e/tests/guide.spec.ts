@@ -18,6 +18,8 @@ const pages = [...readFileSync(join(guide, 'README.md'), 'utf8').matchAll(/^\| \
 );
 /** These pages need two regions, so account-failover.regions.ts runs them. */
 const REGION_PAGES = ['regions.md', 'failover.md'];
+/** These pages need a container engine, so the suite `containers` runs them. */
+const CONTAINER_PAGES = ['testing.md'];
 
 let reader: Tenant;
 let env: NodeJS.ProcessEnv;
@@ -69,7 +71,8 @@ test('the contents name every page of the guide', () => {
   expect([...pages, 'README.md'].sort()).toEqual(readdirSync(guide).sort());
 });
 
-for (const page of pages.filter((name) => !REGION_PAGES.includes(name) && examples(name).length > 0)) {
+const elsewhere = [...REGION_PAGES, ...CONTAINER_PAGES];
+for (const page of pages.filter((name) => !elsewhere.includes(name) && examples(name).length > 0)) {
   test(`the commands of ${page} work`, async () => {
     for (const example of examples(page)) await run(example);
   });
