@@ -53,6 +53,7 @@ network_backend = "netavark"
 network_config_dir = "/var/lib/containers/networks"
 TOML
   mkdir -p "$DOCKER_CONFIG/cli-plugins"
+  echo '{}' >"$DOCKER_CONFIG/config.json"
   if command -v docker-compose >/dev/null; then ln -s "$(command -v docker-compose)" "$DOCKER_CONFIG/cli-plugins"; fi
   podman system service --time 0 "$DOCKER_HOST" </dev/null >"$1/podman.log" 2>&1 &
   until [ -S /run/penstock-sandbox.sock ]; do

@@ -79,7 +79,7 @@ test("a store in root's folder fails with the user and the remedy, also once roo
   const volume = ['--volume', `${folder}:/data`];
   const command = ['-js', '-sd', '/data'];
   const expectRefusal = () => {
-    const { code, output } = attempt(['docker', 'run', ...volume, image, ...command]);
+    const { code, output } = attempt(['docker', 'run', ...volume, image, ...command], { timeout: 120_000 });
     expect(output).toMatch(/user 10001 may not write to \/data.*--user/);
     expect(code).toBe(1);
   };
@@ -153,9 +153,12 @@ test("it runs as in the chart: read-only, without capabilities, and stopped by t
   expect(logs(container)).toContain('lame duck mode');
 });
 
-test("the archive also loads in the format of Docker's classic image store", () => {
-  const id = docker('inspect', '--format', '{{.Id}}', image);
-  docker('rmi', image);
-  run(['podman', 'pull', `docker-archive:${archiveOf('broker')}`]);
-  expect(docker('inspect', '--format', '{{.Id}}', image)).toBe(id);
-});
+// skopeo reads the first format, and Docker's classic image store the second.
+for (const format of ['oci-archive', 'docker-archive']) {
+  test(`the image's file is a valid ${format}`, () => {
+    const id = docker('inspect', '--format', '{{.Id}}', image);
+    run(['podman', 'rmi', '--all', '--force']);
+    run(['podman', 'pull', `${format}:${archiveOf('broker')}`]);
+    expect(docker('inspect', '--format', '{{.Id}}', image)).toBe(id);
+  });
+}

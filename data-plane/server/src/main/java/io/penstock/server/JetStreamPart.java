@@ -82,7 +82,7 @@ final class JetStreamPart {
         ServerLog log = ServerLog.get();
         Instant begun = Instant.now();
         log.info("Starting JetStream");
-        String unusable = StoreLocation.problem(options.jetStream());
+        String unusable = StoreLocation.problemAtStart(options.jetStream());
         if (unusable != null) {
             throw new Node.FatalException("Can't start JetStream: " + unusable);
         }
@@ -143,11 +143,9 @@ final class JetStreamPart {
                     archive,
                     () -> listeners.forEach(broker.accounts()::removeListener));
         } catch (IOException e) {
-            throw new Node.FatalException(StoreLocation.explained(
-                    "Can't start JetStream: could not create storage directory - " + e, options.jetStream()));
+            throw new Node.FatalException("Can't start JetStream: could not create storage directory - " + e);
         } catch (StorageException e) {
-            throw new Node.FatalException(
-                    StoreLocation.explained("Can't start JetStream: " + e.getMessage(), options.jetStream()));
+            throw new Node.FatalException("Can't start JetStream: " + e.getMessage());
         }
     }
 

@@ -28,17 +28,24 @@ final class StoreLocation {
         return Files.isDirectory(existing) ? null : "storage directory is not a directory: " + existing;
     }
 
-    /** Adds the cause and the remedy to the message of a failed start, if this user may not write to the store. */
-    static String explained(String failure, JetStreamSettings settings) {
+    /** Also checks this user's permission. A check of the configuration does not, since another user may run it. */
+    static String problemAtStart(JetStreamSettings settings) {
+        String problem = problem(settings);
         Path existing = nearestExisting(settings);
+        if (problem != null || !isDenied(existing)) {
+            return problem;
+        }
+        return "storage directory is not writable: user " + user() + " may not write to " + existing
+                + "; change its owner, or run as its owner (docker run --user)";
+    }
+
+    private static boolean isDenied(Path directory) {
         try {
-            existing.getFileSystem().provider().checkAccess(existing, AccessMode.WRITE, AccessMode.EXECUTE);
-            return failure;
-        } catch (AccessDeniedException _) {
-            return failure + "; user " + user() + " may not write to " + existing
-                    + ": change its owner, or run as its owner (docker run --user)";
-        } catch (IOException _) {
-            return failure;
+            directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE, AccessMode.EXECUTE);
+            return false;
+        } catch (IOException e) {
+            // The store itself reports other failures, such as a read-only disk.
+            return e instanceof AccessDeniedException;
         }
     }
 
