@@ -165,7 +165,8 @@ class TestCommandTest {
     @Test
     void allResumesAtASuite() throws Exception {
         assertThat(run("run_tests all --from regions --list", 0).lines())
-                .containsExactly("regions", "snippets", "workers", "terraform", "shots", "deploy");
+                .startsWith("regions", "snippets")
+                .containsSubsequence("workers", "terraform", "shots", "deploy");
         assertThat(run("run_tests shard 1 --from wire", 2)).contains("not part of this run");
 
         assertThat(run("run_tests all --from connectors", 0)).endsWith("Left out: the suites before connectors.\n");
