@@ -3,24 +3,24 @@
 
 # Health checks and Testcontainers' probes expect Alpine's tools, such as wget, awk and grep.
 stage_busybox_overlay() {
-  local root=$TREE/overlays/busybox busybox applet
+  local overlay=$TREE/overlays/busybox busybox applet
   busybox=$(type -P busybox)
-  install -D "$busybox" "$root/usr/local/bin/busybox"
+  install -D "$busybox" "$overlay/usr/local/bin/busybox"
   # Jib writes no links. BusyBox runs the applet that a script is named after.
   for applet in $("$busybox" --list | grep -vx busybox); do
-    echo '#!/usr/local/bin/busybox' >"$root/usr/local/bin/$applet"
+    echo '#!/usr/local/bin/busybox' >"$overlay/usr/local/bin/$applet"
   done
-  chmod +x "$root"/usr/local/bin/*
-  describe_packages "$root" "$(debian_packages_of <<<"$busybox")"
+  chmod +x "$overlay"/usr/local/bin/*
+  describe_packages "$overlay" "$(debian_packages_of <<<"$busybox")"
 }
 
 stage_broker_overlay() {
-  local root=$TREE/overlays/broker
-  cp -a "$PACKAGING/broker-image" "$root"
+  local overlay=$TREE/overlays/broker
+  cp -a "$PACKAGING/broker-image" "$overlay"
   # The official images have the program at these paths.
-  printf '#!/bin/sh\nexec /opt/penstock/bin/nats-server "$@"\n' >"$root/nats-server"
-  chmod +x "$root/nats-server"
-  cp "$root/nats-server" "$root/usr/local/bin"
+  printf '#!/bin/sh\nexec /opt/penstock/bin/nats-server "$@"\n' >"$overlay/nats-server"
+  chmod +x "$overlay/nats-server"
+  cp "$overlay/nats-server" "$overlay/usr/local/bin"
 }
 
 stage_overlays() {
