@@ -32,8 +32,13 @@ public final class TestingVersionedS3 implements AutoCloseable {
     /** Newest first. */
     private final List<Version> versions = new ArrayList<>();
 
+    /** The keys of the open multipart uploads. */
+    private final List<String> uploads = new ArrayList<>();
+
     private int lastId;
     private int listingStatus = 200;
+    private int uploadListingStatus = 200;
+    private int abortStatus = 204;
     private Predicate<String> locked = _ -> false;
     private String lastSigner;
     private boolean demandsChecksum;
@@ -62,6 +67,21 @@ public final class TestingVersionedS3 implements AutoCloseable {
 
     public synchronized void answerVersionListingsWith(int status) {
         listingStatus = status;
+    }
+
+    /** Leaves a multipart upload open, as a killed writer does. */
+    public synchronized void openUpload(String key) {
+        uploads.add(key);
+    }
+
+    public synchronized List<String> openUploads() {
+        return List.copyOf(uploads);
+    }
+
+    /** Sets the statuses with which multipart uploads are listed and aborted. */
+    public synchronized void answerUploadRequestsWith(int listing, int abort) {
+        uploadListingStatus = listing;
+        abortStatus = abort;
     }
 
     /** Refuses to delete the versions of these keys, as Object Lock does. Delete markers can still be added. */
@@ -96,7 +116,13 @@ public final class TestingVersionedS3 implements AutoCloseable {
                     add(exchange, key, content);
                     send(exchange, 200, "");
                 }
-                case "DELETE" -> delete(exchange, key, query.get("versionId"));
+                case "DELETE" -> {
+                    if (query.containsKey("uploadId")) {
+                        abort(exchange, key);
+                    } else {
+                        delete(exchange, key, query.get("versionId"));
+                    }
+                }
                 default -> {
                     if (key.isEmpty()) {
                         list(exchange, query);
@@ -153,6 +179,21 @@ public final class TestingVersionedS3 implements AutoCloseable {
         send(exchange, 204, "");
     }
 
+    private void abort(HttpExchange exchange, String key) throws IOException {
+        if (abortStatus == 204) {
+            uploads.remove(key);
+        }
+        send(exchange, abortStatus, abortStatus == 204 ? "" : "<Error/>");
+    }
+
+    private void listUploads(HttpExchange exchange, String prefix) throws IOException {
+        String entries = uploads.stream()
+                .filter(key -> key.startsWith(prefix))
+                .map(key -> "<Upload><Key>" + key + "</Key><UploadId>1</UploadId></Upload>")
+                .collect(Collectors.joining("", "<ListMultipartUploadsResult>", "</ListMultipartUploadsResult>"));
+        send(exchange, uploadListingStatus, uploadListingStatus == 200 ? entries : "<Error/>");
+    }
+
     private String current(String key) {
         return versions.stream()
                 .filter(each -> each.key().equals(key))
@@ -172,7 +213,7 @@ public final class TestingVersionedS3 implements AutoCloseable {
                 .filter(each -> each.key().startsWith(prefix))
                 .sorted(Comparator.comparing(Version::key));
         if (query.containsKey("uploads")) {
-            send(exchange, 200, "<ListMultipartUploadsResult/>");
+            listUploads(exchange, prefix);
         } else if (!query.containsKey("versions")) {
             String entries = below.map(Version::key)
                     .filter(key -> current(key) != null)

@@ -145,6 +145,10 @@ public final class Catalog {
             warn.accept(store + " keeps deleted backups as old versions; allow s3:ListBucketVersions and"
                     + " s3:DeleteObjectVersion, or let a lifecycle rule expire noncurrent versions");
         }
+        if (store.keepsUploads()) {
+            warn.accept(store + " may keep the parts of interrupted uploads; allow s3:ListBucketMultipartUploads and"
+                    + " s3:AbortMultipartUpload, or let a lifecycle rule abort incomplete uploads");
+        }
     }
 
     private List<String> ids() throws IOException {

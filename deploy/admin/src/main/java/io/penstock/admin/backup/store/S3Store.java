@@ -47,6 +47,7 @@ final class S3Store implements Store {
     private final String bucket;
     private final String prefix;
     private volatile boolean keepsVersions;
+    private volatile boolean keepsUploads;
 
     /** Whether the bucket has listed a version without an id, as Google Cloud Storage does. */
     private volatile boolean foreignListing;
@@ -218,8 +219,7 @@ final class S3Store implements Store {
                 page.deleteMarkers().forEach(each -> markers.add(new Version(each.key(), each.versionId())));
             }
         } catch (S3Exception e) {
-            if (e.statusCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR
-                    && e.statusCode() != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+            if (!isRefusal(e)) {
                 throw e;
             }
             return false;
@@ -249,15 +249,15 @@ final class S3Store implements Store {
     }
 
     @Override
+    public boolean keepsUploads() {
+        return keepsUploads;
+    }
+
+    @Override
     public void deleteGroup(String group, String last) throws IOException {
         String start = key(group, "");
         try {
-            for (MultipartUpload upload : s3.listMultipartUploadsPaginator(
-                            request -> request.bucket(bucket).prefix(start))
-                    .uploads()) {
-                s3.abortMultipartUpload(
-                        request -> request.bucket(bucket).key(upload.key()).uploadId(upload.uploadId()));
-            }
+            abortUploads(start);
             Predicate<String> wanted = key -> !key.equals(start + last);
             deleteVersions(start, wanted);
             for (S3Object object : s3.listObjectsV2Paginator(
@@ -271,6 +271,38 @@ final class S3Store implements Store {
             throw failure(e);
         }
         delete(group, last);
+    }
+
+    /** Ordinary bucket policies allow neither request, and that must not keep the objects. */
+    private void abortUploads(String start) {
+        try {
+            s3.listMultipartUploadsPaginator(request -> request.bucket(bucket).prefix(start))
+                    .uploads()
+                    .forEach(this::abort);
+        } catch (S3Exception e) {
+            if (!isRefusal(e)) {
+                throw e;
+            }
+            keepsUploads = true;
+        }
+    }
+
+    private void abort(MultipartUpload upload) {
+        try {
+            s3.abortMultipartUpload(
+                    request -> request.bucket(bucket).key(upload.key()).uploadId(upload.uploadId()));
+        } catch (S3Exception e) {
+            // A lifecycle rule may have aborted the upload since the listing.
+            if (e.statusCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    /** Whether the server forbids or lacks the request, so that a later run would get the same answer. */
+    private static boolean isRefusal(S3Exception e) {
+        return e.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR
+                || e.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED;
     }
 
     private IOException failure(SdkException cause) {

@@ -41,6 +41,11 @@ public interface Store extends AutoCloseable {
         return false;
     }
 
+    /** Whether a deletion may have left unfinished writes, because the store refused to list or remove them. */
+    default boolean keepsUploads() {
+        return false;
+    }
+
     @Override
     default void close() {}
 

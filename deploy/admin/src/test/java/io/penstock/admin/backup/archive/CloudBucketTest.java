@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups with a role's short-lived keys, and in a bucket that keeps versions. */
 class CloudBucketTest {
@@ -114,6 +116,57 @@ class CloudBucketTest {
             s3.lock(_ -> false);
             prune(store);
             assertThat(s3.stored()).isEmpty();
+        }
+    }
+
+    @Test
+    void aDeletedBackupLosesItsOpenUploads() throws IOException {
+        try (Store store = withKeys()) {
+            s3.openUpload("p/" + begin(store, 1) + "/large");
+
+            prune(store);
+            assertThat(s3.openUploads()).isEmpty();
+            assertThat(warned).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, 204", "501, 204", "200, 403"})
+    void aBackupIsDeletedWithAWarningIfItsUploadsMayNotBeListedOrAborted(int listing, int abort) throws IOException {
+        s3.answerUploadRequestsWith(listing, abort);
+        try (Store store = withKeys()) {
+            s3.openUpload("p/" + begin(store, 1) + "/large");
+
+            prune(store);
+            assertThat(s3.stored()).isEmpty();
+            assertThat(warned)
+                    .singleElement()
+                    .asString()
+                    .contains("s3:ListBucketMultipartUploads", "s3:AbortMultipartUpload");
+        }
+    }
+
+    @Test
+    void anUploadThatHasEndedMeanwhileIsNoRefusal() throws IOException {
+        s3.answerUploadRequestsWith(200, 404);
+        try (Store store = withKeys()) {
+            s3.openUpload("p/" + begin(store, 1) + "/large");
+
+            prune(store);
+            assertThat(s3.stored()).isEmpty();
+            assertThat(warned).isEmpty();
+        }
+    }
+
+    @Test
+    void aBackupStaysForTheNextRunWhileTheServerFailsToAbortItsUploads() throws IOException {
+        s3.answerUploadRequestsWith(200, 500);
+        try (Store store = withKeys()) {
+            String id = begin(store, 1);
+            s3.openUpload("p/" + id + "/large");
+
+            prune(store);
+            assertThat(catalog(store).list()).extracting(Catalog.Entry::id).containsExactly(id);
         }
     }
 
