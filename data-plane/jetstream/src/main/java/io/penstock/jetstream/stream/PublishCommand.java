@@ -42,9 +42,10 @@ import java.util.function.Consumer;
  */
 public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedPublish {
 
-    /** The stages of the {@link PublishPipeline}, in order. Only the last one can run more than once. */
+    /** The stages of the {@link PublishPipeline}, in order. Only {@link #REGION} and {@link #STORE} can run more than once. */
     enum Stage {
         ARRIVAL,
+        REGION,
         SCHEMA,
         PREVIEW,
         QUOTA,
@@ -52,7 +53,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
         Stage next() {
             return switch (this) {
-                case ARRIVAL -> SCHEMA;
+                case ARRIVAL -> REGION;
+                case REGION -> SCHEMA;
                 case SCHEMA -> PREVIEW;
                 case PREVIEW -> QUOTA;
                 case QUOTA, STORE -> STORE;

@@ -141,7 +141,8 @@ final class PublishPipeline {
             command.resumeAt(stage.next());
             progress = switch (stage) {
                 case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
-                case SCHEMA -> check.isPending() ? awaitRegion(command) : checkSchema(command);
+                case REGION -> check.isPending() ? awaitRegion(command) : Progress.PASS;
+                case SCHEMA -> checkSchema(command);
                 case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
                 case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
                 case STORE -> isSuperseded(command) ? miss(command) : store(command);
@@ -179,7 +180,7 @@ final class PublishPipeline {
     }
 
     private Progress awaitRegion(PublishCommand command) {
-        command.resumeAt(Stage.SCHEMA);
+        command.resumeAt(Stage.REGION);
         awaitingRegion++;
         check.await(() -> {
             awaitingRegion--;
@@ -399,7 +400,7 @@ final class PublishPipeline {
     }
 
     private void takePassedOn(PublishCommand command) {
-        command.resumeAt(Stage.SCHEMA);
+        command.resumeAt(Stage.REGION);
         if (!writer.ingest().admit(command.cost())) {
             writer.replies().overloaded(command.reply());
         } else if (Interest.covers(writer.machine().config().subjects(), command.subject())) {
