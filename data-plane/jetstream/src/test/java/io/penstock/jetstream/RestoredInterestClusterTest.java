@@ -179,13 +179,23 @@ class RestoredInterestClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"15,false", "16,true"})
-    void aPromotedStandbyHasTheListOnlyIfAllItsNodesKnowIt(int version, boolean listed) {
+    @CsvSource({"10,false", "15,false", "16,true"})
+    void aStandbyTakesCutsOnlyIfAllItsNodesKnowTheList(int version, boolean takesCuts) {
         TestingSimCluster nodes = new TestingSimCluster(1);
         nodes.clusterVersion = version;
         nodes.create("S", json(INTEREST));
+        nodes.create("M", json(TestingFailover.mirrorOf("S")));
+        nodes.cluster.run(3 * SECOND);
+
+        assertThat(nodes.stream("M").machine().features().standby().takesCuts()).isEqualTo(takesCuts);
+    }
+
+    @Test
+    void aPromotedStandbyHasItsOriginsList() {
+        TestingSimCluster nodes = new TestingSimCluster(1);
+        nodes.clusterVersion = 16;
+        nodes.create("S", json(INTEREST));
         nodes.settle();
-        // This stands for an origin in a region that was upgraded first.
         TestingStates.unclaimEveryThird(nodes.stream("S").machine(), 1);
         nodes.create("M", json(TestingFailover.mirrorOf("S")));
         nodes.cluster.run(3 * SECOND);
@@ -199,6 +209,6 @@ class RestoredInterestClusterTest {
                 nodes.assignments.streams.get("M").group(),
                 "");
         nodes.cluster.runUntil(() -> standby.config().mirror() == null, 20 * SECOND);
-        assertThat(standby.features().has(StateKind.UNCLAIMED)).isEqualTo(listed);
+        assertThat(standby.features().has(StateKind.UNCLAIMED)).isTrue();
     }
 }

@@ -99,8 +99,7 @@ class StandbySafetyTest extends TestingFailover {
         StreamLeader standby = StreamLeader.of(machine(eastRegion, "M"));
         standby.group()
                 .loop()
-                .execute(() ->
-                        standby.write(CutRecord.messages(standby.id(), true, 1, page.toBytes()), 0, Waiter.NOBODY));
+                .execute(() -> standby.write(CutRecord.messages(standby.id(), 1, page.toBytes()), 0, Waiter.NOBODY));
         westRegion.restart();
         regions.run(20 * SECOND);
         publish(west, 2, 1 + publishedSince);

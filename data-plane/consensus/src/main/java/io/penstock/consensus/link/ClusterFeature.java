@@ -1,6 +1,9 @@
 package io.penstock.consensus.link;
 
-/** What nodes can do from some version of the peer protocol on. A released version never changes. */
+/**
+ * What nodes can do from some version of the peer protocol on. A released version never changes, and all new features of a
+ * release share one version.
+ */
 public enum ClusterFeature {
     /** Large frames are sent in fragments. */
     FRAGMENTS(2),
@@ -68,18 +71,14 @@ public enum ClusterFeature {
     HOLD_ACKS(11),
     /** An origin records to which standby it hands over, and that standby's region completes the promotion. */
     HANDOVER(12),
-    /** Standbys take cuts of their origins' state. */
-    CUTS(12),
     /** A voter keeps its promise to a leader that returns during an election, so leaders may wait out a stall. */
     WAITING_LEADERS(12),
     /** A client's node numbers its requests, and resends them to a stream's next leader. */
     RESENDS(12),
     /** Nodes report their health to each other. */
     HEALTH_REPORTS(12),
-    /** Origins record their deletions, and standbys record which staged messages a promotion keeps. */
-    CUTS_V2(13),
-    /** A standby records the cut whose staged messages a promotion keeps. This replaces the record of version 14. */
-    KEPT_CUTS(15),
+    /** Standbys take cuts of their origins' state, and origins record their deletions for them. */
+    CUTS(16),
     /** The publishes that a move's source forwards carry the mark of the publisher's node. */
     MOVE_MARKS(16),
     /** A restored interest stream lists the messages that none of its consumers needed. */

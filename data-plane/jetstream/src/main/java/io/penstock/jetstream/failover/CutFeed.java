@@ -121,7 +121,7 @@ final class CutFeed {
     }
 
     private boolean mustRecordDeletions() {
-        return !machine.features().deletions().exists() && stream.group().supports(ClusterFeature.CUTS_V2);
+        return !machine.features().deletions().exists() && stream.group().supports(ClusterFeature.CUTS);
     }
 
     private void hold(CutRequest request, Consumer<LetterReply> reply) {

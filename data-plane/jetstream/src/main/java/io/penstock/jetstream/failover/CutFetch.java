@@ -1,6 +1,5 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.group.Waiter;
@@ -159,8 +158,7 @@ final class CutFetch {
     }
 
     private void stage(CutPage page) {
-        boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
-        byte[] record = CutRecord.messages(stream.id(), v2, last, page.messages());
+        byte[] record = CutRecord.messages(stream.id(), last, page.messages());
         int cost = record.length + page.count() * StreamWriter.STORING_OVERHEAD;
         boolean free = replacesOthers();
         Waiter waiter = round.waiter(error -> {

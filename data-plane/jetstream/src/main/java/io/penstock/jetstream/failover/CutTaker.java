@@ -271,10 +271,6 @@ final class CutTaker {
     }
 
     private void keep(Round round, CutRequest request, byte[] cut, Runnable next) {
-        if (!stream.group().supports(ClusterFeature.KEPT_CUTS)) {
-            stream.write(CutRecord.keep(stream.id()), 0, round.required(next));
-            return;
-        }
         writeParts(round, StatePart.split(cut), last -> {
             byte[] record = CutRecord.keep(stream.id(), request.cut(), fetch.last(), last);
             stream.write(record, 0, round.required(next));
@@ -282,9 +278,7 @@ final class CutTaker {
     }
 
     private void commit(Round round, CutRequest request, Map<String, String> refused, StatePart part) {
-        boolean v2 = stream.group().supports(ClusterFeature.CUTS_V2);
-        boolean v3 = stream.group().supports(ClusterFeature.UNCLAIMED_MESSAGES);
-        byte[] record = CutRecord.commit(stream.id(), v2, v3, request.cut(), fetch.last(), offeredAt, refused, part);
+        byte[] record = CutRecord.commit(stream.id(), request.cut(), fetch.last(), offeredAt, refused, part);
         stream.write(record, 0, round.required(() -> {
             if (!tookCut && state.config().retention() != RetentionPolicy.LIMITS) {
                 // A mirror that became a standby has left a durable consumer, which would keep finished jobs.

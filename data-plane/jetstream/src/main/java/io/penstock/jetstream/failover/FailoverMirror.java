@@ -131,7 +131,8 @@ public final class FailoverMirror implements MirrorFeed {
 
     private void begin() {
         timer = null;
-        if (!stream.group().sure() || !stream.group().supports(ClusterFeature.FAILOVER)) {
+        ClusterFeature needed = state.takesCuts() ? ClusterFeature.CUTS : ClusterFeature.FAILOVER;
+        if (!stream.group().sure() || !stream.group().supports(needed)) {
             beginAfter(PERIOD_NANOS / 4);
             return;
         }

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.StreamMachine;
@@ -150,10 +149,8 @@ final class HandOvers {
             ask(round, cut, kept, 0, commit);
         } else if (urgency == Urgency.STAGE) {
             endStaged(round, cut);
-        } else if (stream.group().supports(ClusterFeature.CUTS_V2)) {
-            keep.accept(() -> endStaged(round, cut));
         } else {
-            round.fail(FailoverService.notUpgraded().error().description());
+            keep.accept(() -> endStaged(round, cut));
         }
     }
 
@@ -224,12 +221,8 @@ final class HandOvers {
         if (senders.stream().anyMatch(HandOvers::feedsSource)) {
             receivers = Stream.concat(receivers, streams.all().filter(other -> takesFrom(other, origin)));
         }
-        // Redrives close cycles, which an older cluster cannot resolve.
-        boolean redrives = stream.group().supports(ClusterFeature.CUTS_V2);
         Stream<String> names = Stream.concat(
-                noted.stream()
-                        .filter(receiver -> redrives || !receiver.redriven())
-                        .map(Receiver::stream),
+                noted.stream().map(Receiver::stream),
                 senders.stream()
                         .map(consumer -> ConsumerRules.sourcedBy(consumer.config()))
                         .filter(Objects::nonNull));

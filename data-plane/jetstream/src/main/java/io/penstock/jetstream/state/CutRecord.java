@@ -36,26 +36,20 @@ import java.util.Map;
 public final class CutRecord {
     private static final int FOLLOW = 1;
     private static final int STOP = 2;
-    private static final int MESSAGES = 3;
     private static final int PART = 4;
-    private static final int COMMIT = 5;
     private static final int TRIM = 6;
-
-    // These need cluster version 13.
     private static final int MESSAGES_V2 = 7;
-    private static final int COMMIT_V2 = 8;
-    private static final int KEEP = 9;
     private static final int RECORD_DELETIONS = 10;
     private static final int RECEIVER = 11;
-
-    // Only nodes of cluster version 14 write this.
-    private static final int KEEP_BOUNDED = 12;
-
-    // This needs cluster version 15.
     private static final int KEEP_CUT = 13;
-
-    // This needs cluster version 16.
     private static final int COMMIT_V3 = 14;
+
+    // These are only read. Nodes wrote them at cluster versions 12 to 15, which no release had.
+    private static final int MESSAGES = 3;
+    private static final int COMMIT = 5;
+    private static final int COMMIT_V2 = 8;
+    private static final int KEEP = 9;
+    private static final int KEEP_BOUNDED = 12;
 
     // This needs cluster version 17.
     private static final int EPOCH = 15;
@@ -83,19 +77,17 @@ public final class CutRecord {
     }
 
     /** Stages messages of the next cut, encoded by {@link StreamCopy#addMessage}, behind the standby's last sequence. */
-    public static byte[] messages(long stream, boolean v2, long last, byte[] messages) {
-        return begin(stream, v2 ? MESSAGES_V2 : MESSAGES)
+    public static byte[] messages(long stream, long last, byte[] messages) {
+        return begin(stream, MESSAGES_V2)
                 .varint(last)
                 .raw(messages, 0, messages.length)
                 .toBytes();
     }
 
-    /** Makes a promotion keep the messages that are staged now, because another standby is about to rely on them. */
-    public static byte[] keep(long stream) {
-        return begin(stream, KEEP).toBytes();
-    }
-
-    /** The same, with the last part of their {@link KeptCut}. The parameters are those of {@link #commit}. */
+    /**
+     * Makes a promotion keep the messages that are staged now, because another standby is about to rely on them. The record
+     * holds the last part of their {@link KeptCut}. The parameters are those of {@link #commit}.
+     */
     public static byte[] keep(long stream, long base, long last, StatePart part) {
         return withPart(begin(stream, KEEP_CUT).int64(base).varint(last), part);
     }
@@ -123,26 +115,14 @@ public final class CutRecord {
     /**
      * Applies a cut with its last part.
      *
-     * @param v2 whether the cluster has reached version 13
-     * @param v3 whether it has reached version 16
      * @param base the id of the standby's cut so far
      * @param last the standby's last sequence, with the staged messages
      * @param refused the new consumers that the account has no room for, each with the reason
      */
     public static byte[] commit(
-            long stream,
-            boolean v2,
-            boolean v3,
-            long base,
-            long last,
-            long time,
-            Map<String, String> refused,
-            StatePart part) {
-        ByteWriter out = begin(stream, v3 ? COMMIT_V3 : v2 ? COMMIT_V2 : COMMIT)
-                .int64(base)
-                .varint(last)
-                .varint(time)
-                .varint(refused.size());
+            long stream, long base, long last, long time, Map<String, String> refused, StatePart part) {
+        ByteWriter out =
+                begin(stream, COMMIT_V3).int64(base).varint(last).varint(time).varint(refused.size());
         refused.forEach((name, reason) -> out.text(name).text(reason));
         return withPart(out, part);
     }

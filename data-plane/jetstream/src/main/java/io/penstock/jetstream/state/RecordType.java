@@ -95,7 +95,7 @@ public enum RecordType {
     IMPORT_PART(44),
     /** What a failover mirror copies beside messages. Needs cluster version 10. Body: see {@link FailoverRecord}. */
     FAILOVER(45),
-    /** A step of a standby that takes cuts. Needs cluster version 12. Body: see {@link CutRecord}. */
+    /** A step of a standby that takes cuts. Needs cluster version 16. Body: see {@link CutRecord}. */
     CUT(47);
 
     /**
