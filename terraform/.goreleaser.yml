@@ -20,10 +20,13 @@ builds:
     binary: "{{ .ProjectName }}_v{{ .Version }}"
 
 archives:
-  - formats: [zip]
+  - id: provider
+    formats: [zip]
     name_template: "{{ .ProjectName }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
 
+# The Terraform Registry refuses a release whose checksums list more than the archives and the manifest.
 checksum:
+  ids: [provider]
   extra_files:
     - glob: terraform-registry-manifest.json
       name_template: "{{ .ProjectName }}_{{ .Version }}_manifest.json"
@@ -31,7 +34,8 @@ checksum:
   algorithm: sha256
 
 sboms:
-  - artifacts: archive
+  - id: bill-of-materials
+    artifacts: archive
 
 # The key is in the environment of the release job: GPG_FINGERPRINT.
 signs:
