@@ -44,6 +44,17 @@ class LauncherTest {
         assertThat(run("./penstock bench --help", 0).split("\\s+")).contains(names.split("\n"));
     }
 
+    /** In a container job of GitHub, HOME is /github/home, and Java's {@code user.home} is /root. */
+    @Test
+    void programsLearnWhereTheToolsAreInstalled() throws Exception {
+        assertThat(run("""
+                unset PENSTOCK_CACHE XDG_CACHE_HOME
+                HOME=$1
+                . ./penstock help >/dev/null
+                printenv PENSTOCK_CACHE
+                """, 0)).isEqualTo(folder + "/.cache/penstock\n");
+    }
+
     @Test
     void diskCheckCountsWhatUpHasBuilt() throws Exception {
         String withThreeGib = """
