@@ -23,10 +23,12 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.spi.CDI;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** S has three messages, and its mirror M in the west has two. The application has one region, so the test builds its own beans. */
 @QuarkusTest
@@ -61,92 +63,143 @@ class PromotionsTest extends TenantWithBroker {
     }
 
     @Test
-    void aPromotionHappensOnceSaysWhatStaysBehindAndTakesTheDependentsAlong() {
-        new ConnectorSeeds().add(tenant, new HashMap<>());
-        ok(post(
-                "/snapshot-schedules",
-                "stream:'S',every:'24h',keep:1,start_at:'" + Instant.now().plusSeconds(3600) + "'"));
-
+    void aDryRunShowsTheLagAndPromotesNothing() {
         assertHas(
                 ok(post(PROMOTE + "?dry_run=true", "planned:false")).body(),
                 "origin:{name:'S',state:'reachable',lag:'1'}");
         assertThat(answers.bodies("STREAM.CHECK_PROMOTE.M")).containsExactly(json(""));
         assertThat(info("M").isMirror()).isTrue();
+    }
 
-        Answer promoted = ok(post(PROMOTE, "planned:true,subjects:['a','b']"));
-        assertThat(promoted.text("origin.warning")).startsWith("S keeps 1 message after sequence 2");
-        assertThat(ok(post(PROMOTE, "")).body().get("origin").isNull()).isTrue();
-        assertThat(answers.bodies("STREAM.PROMOTE.M")).containsExactly(json("planned:true,subjects:['a','b']"));
+    @Test
+    void aPromotionSaysAndAuditsWhatStaysBehind() {
+        assertThat(ok(post(PROMOTE, "planned:true")).text("origin.warning"))
+                .startsWith("S keeps 1 message after sequence 2");
         assertHas(
                 audited("stream.promoted").getFirst(),
                 "details:{origin:'S',origin_state:'reachable',lag:'1',last_seq:'2'}");
+    }
+
+    @Test
+    void aRepeatedPromotionDoesNotReachTheNode() {
+        ok(post(PROMOTE, "planned:true,subjects:['a','b']"));
+
+        assertThat(ok(post(PROMOTE, "")).body().get("origin").isNull()).isTrue();
+        assertThat(answers.bodies("STREAM.PROMOTE.M")).containsExactly(json("planned:true,subjects:['a','b']"));
+    }
+
+    @Test
+    void connectorsAndSnapshotSchedulesFollowThePromotedStream() {
+        new ConnectorSeeds().add(tenant, new HashMap<>());
+        ok(post(
+                "/snapshot-schedules",
+                "stream:'S',every:'24h',keep:1,start_at:'" + Instant.now().plusSeconds(3600) + "'"));
+
+        ok(post(PROMOTE, ""));
         assertThat(select("select stream from snapshot_schedule where")).containsExactly("M");
         assertThat(select("select stream || first_stream from connector where")).containsExactly("MS");
     }
 
-    @Test
-    void theOriginMayBeAwayDeletedOrReplacedButNotInAnotherAccount() {
-        Map.of(
-                        ErrorCode.UNAVAILABLE,
-                        "unreachable",
-                        ErrorCode.BROKER_TIMEOUT,
-                        "unreachable",
-                        ErrorCode.NOT_FOUND,
-                        "deleted")
-                .forEach((code, state) -> {
-                    answers.fail("STREAM.INFO.S", code);
-                    assertThat(get("/streams/M/origin").text("state")).isEqualTo(state);
-                });
-        answers.fail("STREAM.INFO.S", ErrorCode.BROKER_ERROR);
-        assertThat(refused(get("/streams/M/origin"))).isEqualTo("broker_error");
+    @ParameterizedTest
+    @CsvSource({"UNAVAILABLE, unreachable", "BROKER_TIMEOUT, unreachable", "NOT_FOUND, deleted"})
+    void anOriginThatIsAwayOrDeletedHasThatState(ErrorCode failure, String state) {
+        answers.fail("STREAM.INFO.S", failure);
 
-        answers.on("STREAM.INFO.S", "superseded_by:{stream:'N'}");
-        answers.on("STREAM.INFO.N", "state:{last_seq:9}");
-        assertThat(get("/streams/M/origin").text("name")).isEqualTo("S");
-        broker.report(account, "M", "state:{last_seq:2},failover:{consumers:0}");
-        assertHas(get("/streams/M/origin").body(), "name:'N',lag:'7'");
-        answers.on("STREAM.INFO.S", "superseded_by:{stream:'N',pending:'decided'}");
-        assertThat(get("/streams/M/origin").text("name")).isEqualTo("S");
-
-        configure("M", "mirror:{name:'S',external:{api:'X'}}");
-        assertThat(post(PROMOTE, "").text("detail")).contains("another account");
-        configure("M", "mirror:{name:'S'}");
-        broker.report(account, "M", "");
-        answers.fail("STREAM.INFO.S", ErrorCode.NOT_FOUND);
-        assertThat(ok(post(PROMOTE, "")).text("origin.state")).isEqualTo("deleted");
+        assertThat(get("/streams/M/origin").text("state")).isEqualTo(state);
     }
 
     @Test
-    void aSupersededStreamIsPromotedAgainOnlyWhenItsSuccessorIsGone() {
+    void anotherFailureOfTheOriginIsAnError() {
+        answers.fail("STREAM.INFO.S", ErrorCode.BROKER_ERROR);
+
+        assertThat(refused(get("/streams/M/origin"))).isEqualTo("broker_error");
+    }
+
+    @Test
+    void onlyAFailoverMirrorFollowsItsOriginsSuccessor() {
+        answers.on("STREAM.INFO.S", "superseded_by:{stream:'N'}");
+        answers.on("STREAM.INFO.N", "state:{last_seq:9}");
+        assertThat(get("/streams/M/origin").text("name")).isEqualTo("S");
+
+        broker.report(account, "M", "state:{last_seq:2},failover:{consumers:0}");
+        assertHas(get("/streams/M/origin").body(), "name:'N',lag:'7'");
+    }
+
+    @Test
+    void aPendingSuccessorIsNotYetTheOrigin() {
+        answers.on("STREAM.INFO.S", "superseded_by:{stream:'N',pending:'decided'}");
+        answers.on("STREAM.INFO.N", "state:{last_seq:9}");
+        broker.report(account, "M", "state:{last_seq:2},failover:{consumers:0}");
+
+        assertThat(get("/streams/M/origin").text("name")).isEqualTo("S");
+    }
+
+    @Test
+    void aMirrorOfAnotherAccountIsNotPromoted() {
+        configure("M", "mirror:{name:'S',external:{api:'X'}}");
+
+        assertThat(post(PROMOTE, "").text("detail")).contains("another account");
+    }
+
+    @Test
+    void aMirrorOfADeletedOriginIsPromoted() {
+        answers.fail("STREAM.INFO.S", ErrorCode.NOT_FOUND);
+
+        assertThat(ok(post(PROMOTE, "")).text("origin.state")).isEqualTo("deleted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?dry_run=true"})
+    void aSupersededStreamIsNotPromotedAgain(String query) {
         ok(post(PROMOTE, ""));
         broker.report(account, "M", "superseded_by:{region:'default',stream:'S'}");
-        for (String query : new String[] {"", "?dry_run=true"}) {
-            Answer again = post(PROMOTE + query, "");
-            assertThat(refused(again)).isEqualTo("state_conflict");
-            assertThat(again.text("detail")).contains("superseded by S");
-        }
-        assertThat(answers.requests("STREAM.PROMOTE.M")).hasSize(1);
 
+        Answer again = post(PROMOTE + query, "");
+        assertThat(refused(again)).isEqualTo("state_conflict");
+        assertThat(again.text("detail")).contains("superseded by S");
+        assertThat(answers.requests("STREAM.PROMOTE.M")).hasSize(1);
+    }
+
+    @Test
+    void aSupersededStreamIsPromotedAgainOnceItsSuccessorIsGone() {
+        ok(post(PROMOTE, ""));
         broker.report(account, "M", "superseded_by:{region:'default',stream:'S',missing:true}");
+
         ok(post(PROMOTE, ""));
         assertThat(answers.requests("STREAM.PROMOTE.M")).hasSize(2);
     }
 
     @Test
-    void anOriginWhoseSuccessorWasLostTakesTheWorkBackAndCanBeMirrored() {
+    void anOriginWhoseSuccessorWasLostTakesTheWorkBack() {
         answers.on("STREAM.PROMOTE.S", info("S").json().toString());
         broker.report(account, "S", "cluster:{name:'west'},superseded_by:{stream:'M',pending:'decided'}");
-        assertThat(post("/streams/S/actions/mirror", "region:'default',failover:true")
-                        .text("detail"))
-                .contains("superseded");
 
         ok(post("/streams/S/actions/promote", ""));
         assertThat(answers.requests("STREAM.PROMOTE.S")).hasSize(1);
         assertHas(audited("stream.promoted").getFirst(), "details:{taken_back_from:'M'}");
+    }
 
+    @Test
+    void aSupersededStreamGetsNoFailoverMirror() {
+        broker.report(account, "S", "cluster:{name:'west'},superseded_by:{stream:'M',pending:'decided'}");
+
+        assertThat(post("/streams/S/actions/mirror", "region:'default',failover:true")
+                        .text("detail"))
+                .contains("superseded");
+    }
+
+    @Test
+    void aDryRunMakesNoMirror() {
         broker.report(account, "S", "cluster:{name:'west'}");
+
         ok(post("/streams/S/actions/mirror?dry_run=true", "region:'default'"));
         assertThat(get("/streams/S_DEFAULT").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aNewMirrorIsNamedAfterItsRegionAndPlacedThere() {
+        broker.report(account, "S", "cluster:{name:'west'}");
+
         Answer made = ok(post("/streams/S/actions/mirror", "region:' Default '"));
         assertHas(made.body(), "name:'S_DEFAULT',mirror:{name:'S'},placement:{cluster:'default'}");
         assertThat(made.header("Location")).endsWith("/streams/S_DEFAULT");
