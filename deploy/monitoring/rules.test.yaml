@@ -812,6 +812,38 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'penstock_authority_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="cluster"}', values: 15465600x20}
+      - {series: 'penstock_authority_expiry_timestamp_seconds{job="penstock-broker",instance="n2",listener="cluster"}', values: 15465600x20}
+    alert_rule_test:
+      - alertname: PenstockAuthorityExpiresSoon
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker}
+            exp_annotations: {summary: "An authority that penstock-broker trusts ends within 180 days.", runbook: "docs/operations/runbooks.md#certificates"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_authority_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="cluster"}', values: 15638400x20}
+    alert_rule_test:
+      - {alertname: PenstockAuthorityExpiresSoon, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_untrusted{job="penstock-broker",instance="n1"}', values: 0x15 1x4}
+    alert_rule_test:
+      - alertname: PenstockCertificateUntrusted
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "The authority file of n1 refuses that process's own certificate.", runbook: "docs/operations/runbooks.md#certificates"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_untrusted{job="penstock-broker",instance="n1"}', values: 0x20}
+      - {series: 'penstock_certificate_untrusted{job="penstock-control-plane",instance="c"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: PenstockCertificateUntrusted, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - {series: 'penstock_file_reload_failing{job="penstock-broker",instance="n1"}', values: 0x5 1x14}
     alert_rule_test:
       - alertname: PenstockReloadFailing

@@ -363,6 +363,22 @@ groups:
         annotations:
           summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} ends within 2 days."
           runbook: docs/operations/runbooks.md#certificates
+      # cert-manager gives an authority a new key when a third of its life is left. For one of a year, that is 122 days.
+      - alert: PenstockAuthorityExpiresSoon
+        expr: min by (job) (penstock_authority_expiry_timestamp_seconds) - time() < 180 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "An authority that {{ $labels.job }} trusts ends within 180 days."
+          runbook: docs/operations/runbooks.md#certificates
+      # The control plane's certificate is for browsers, so the authority file need not hold its issuer.
+      - alert: PenstockCertificateUntrusted
+        expr: penstock_certificate_untrusted{job!="penstock-control-plane"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The authority file of {{ $labels.instance }} refuses that process's own certificate."
+          runbook: docs/operations/runbooks.md#certificates
       - alert: PenstockReloadFailing
         expr: penstock_file_reload_failing == 1
         for: 10m

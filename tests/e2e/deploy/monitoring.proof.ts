@@ -169,7 +169,13 @@ test('traces of sign-up and issuing hold no secret and nothing about the tenant'
 test('alerts notice real faults', async () => {
   expect(await stateOf('PenstockServiceDown')).toBe('inactive');
   killBilling();
-  for (const alert of ['ServiceDown', 'CertificateExpires', 'RegionUnreachable', 'BackupTooOld']) {
+  for (const alert of [
+    'ServiceDown',
+    'CertificateExpires',
+    'AuthorityExpiresSoon',
+    'RegionUnreachable',
+    'BackupTooOld',
+  ]) {
     await expect.poll(() => stateOf(`Penstock${alert}`), { ...PATIENT, message: alert }).toMatch(/pending|firing/);
   }
 });

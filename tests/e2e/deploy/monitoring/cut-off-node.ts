@@ -11,7 +11,7 @@ export interface CutOffNode {
   stop(): void;
 }
 
-/** A node with what a local stack lacks: a certificate, which ends tomorrow, and another region, which hangs up. */
+/** A node with what a local stack lacks: a certificate and authority, which end tomorrow, and another region, which hangs up. */
 export async function startCutOffNode(folder: string): Promise<CutOffNode> {
   const region = createServer((socket) => socket.destroy());
   await once(region.listen(0, '127.0.0.1'), 'listening');
@@ -22,7 +22,7 @@ export async function startCutOffNode(folder: string): Promise<CutOffNode> {
     join(folder, 'node.conf'),
     `listen: "127.0.0.1:-1"
      http: "127.0.0.1:-1"
-     tls { cert_file: "tls.crt", key_file: "tls.key" }
+     tls { cert_file: "tls.crt", key_file: "tls.key", ca_file: "tls.crt" }
      gateway {
        name: east
        listen: "127.0.0.1:-1"

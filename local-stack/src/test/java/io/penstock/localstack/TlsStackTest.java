@@ -139,6 +139,18 @@ class TlsStackTest {
         }
     }
 
+    /** The default policy of AWS's Application Load Balancer has no TLS 1.3, also towards its targets. */
+    @Test
+    void theControlPlaneAdmitsABalancerWithTls12() throws Exception {
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), secure.front.console())) {
+            SSLSocket socket = secured(plain);
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"});
+            socket.getOutputStream().write("GET /q/health/ready HTTP/1.1\r\nHost: 10.0.0.1\r\n\r\n".getBytes(UTF_8));
+            assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 200");
+        }
+    }
+
     @Test
     void everyListenerServesARenewedCertificateWithoutARestart() throws Exception {
         Map<String, Integer> listeners = Map.of(
@@ -173,8 +185,15 @@ class TlsStackTest {
         renew("account-service", ports.accountService(), "other", "localhost");
         awaitRefusal(subscription, "No subject alternative DNS name matching localhost");
         awaitRefusal(revocations, "unable to find valid certification path");
+        String metrics = "https://localhost:" + ports.accountService() + "/q/metrics";
+        assertThat(get(metrics))
+                .containsPattern("(?m)^penstock_certificate_untrusted.* 1")
+                .contains("penstock_authority_expiry_timestamp_seconds{");
 
         secure.certificates.trust("own", "other");
+        await(
+                "the issuer is trusted",
+                () -> get(metrics).lines().anyMatch(line -> line.matches("penstock_certificate_untrusted.* 0(.0)?")));
         awaitAnswer(revocations);
         assertThat(call(issue()).path("creds").asText()).contains("BEGIN NATS USER JWT");
         renew("billing", ports.billing(), "own", "localhost");

@@ -1,6 +1,7 @@
 package io.penstock.server;
 
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.CertifiedKey;
 import io.penstock.broker.tls.PemFiles;
 import io.penstock.broker.tls.TlsOptions;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,12 +18,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** The certificate, key and authority files of all {@code tls} blocks of a node. */
 final class CertificateFiles {
     private record Block(String listener, TlsOptions tls) {}
 
     private final List<Block> blocks = new ArrayList<>();
+
+    /** Null unless the cluster has TLS. */
+    private final TlsOptions cluster;
 
     CertificateFiles(BrokerOptions options) {
         add("client", options.tls());
@@ -34,7 +41,8 @@ final class CertificateFiles {
                         ? null
                         : options.leaves().listener().tls());
         add("mqtt", options.mqtt() == null ? null : options.mqtt().tls());
-        add("cluster", options.cluster() == null ? null : options.cluster().tls());
+        cluster = options.cluster() == null ? null : options.cluster().tls();
+        add("cluster", cluster);
         if (options.gateway() != null) {
             add("gateway", options.gateway().tls());
             options.gateway().remotes().forEach(remote -> add("gateway", remote.tls()));
@@ -73,23 +81,53 @@ final class CertificateFiles {
     }
 
     /**
-     * Reads all files, and gives for each listener the earliest end of a certificate that it shows.
+     * Gives for each listener the earliest end of a certificate that it shows.
      *
      * @throws IllegalArgumentException naming a file that cannot be used
      */
     Map<String, Instant> expiries() {
+        return earliestEnds(tls -> tls.certificates().stream()
+                .flatMap(pair -> CertifiedKey.read(pair).chain().stream())
+                .toList());
+    }
+
+    /** As {@link #expiries}, for the authorities of each {@code ca_file}. */
+    Map<String, Instant> authorityExpiries() {
+        return earliestEnds(tls -> tls.caFile() == null ? List.of() : PemFiles.authorities(tls.caFile()));
+    }
+
+    private Map<String, Instant> earliestEnds(Function<TlsOptions, List<X509Certificate>> read) {
         Map<String, Instant> earliest = new TreeMap<>();
         for (Block block : blocks) {
-            for (TlsOptions.Certificate pair : block.tls().certificates()) {
-                for (X509Certificate certificate : CertifiedKey.read(pair).chain()) {
-                    earliest.merge(
-                            block.listener(), certificate.getNotAfter().toInstant(), (a, b) -> a.isBefore(b) ? a : b);
-                }
-            }
-            if (block.tls().caFile() != null) {
-                var _ = PemFiles.authorities(block.tls().caFile());
+            for (X509Certificate certificate : read.apply(block.tls())) {
+                earliest.merge(
+                        block.listener(), certificate.getNotAfter().toInstant(), (a, b) -> a.isBefore(b) ? a : b);
             }
         }
         return earliest;
+    }
+
+    /**
+     * Reads the cluster's files. The result tells whether a peer with the same {@code ca_file} would refuse this node at the
+     * time of the call. Other listeners may rightly show a certificate of another authority than they trust.
+     */
+    BooleanSupplier refusedByPeers() {
+        if (cluster == null
+                || cluster.caFile() == null
+                || cluster.certificates().isEmpty()) {
+            return () -> false;
+        }
+        Authorities authorities = Authorities.of(cluster.caFile());
+        X509Certificate[] chain =
+                CertifiedKey.read(cluster.certificates().getFirst()).chain().toArray(X509Certificate[]::new);
+        return () -> {
+            try {
+                authorities.checkServerTrusted(chain, "UNKNOWN");
+                authorities.checkClientTrusted(chain, "UNKNOWN");
+                return false;
+            } catch (CertificateException _) {
+                return true;
+            }
+        };
     }
 }

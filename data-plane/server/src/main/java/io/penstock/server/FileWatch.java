@@ -11,6 +11,7 @@ import io.penstock.server.log.ServerLog;
 import io.penstock.server.monitor.FileFigures;
 import java.time.Instant;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Notices renewed certificates and a new JWT of the operator. Nothing else of a changed configuration is taken without a
@@ -23,12 +24,16 @@ final class FileWatch {
     }
 
     /** The certificate files at one moment. */
-    record Loaded(String digest, Map<String, Instant> expiries) {
+    record Loaded(
+            String digest,
+            Map<String, Instant> expiries,
+            Map<String, Instant> authorityExpiries,
+            BooleanSupplier refusedByPeers) {
         static Loaded read(ServerOptions options) throws ConfigException {
             CertificateFiles files = new CertificateFiles(options.broker());
             try {
                 // The digest comes first, so that a file that changes meanwhile is read again at the next check.
-                return new Loaded(files.digest(), files.expiries());
+                return new Loaded(files.digest(), files.expiries(), files.authorityExpiries(), files.refusedByPeers());
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(null, e.getMessage());
             }
@@ -39,7 +44,7 @@ final class FileWatch {
     private final Flags flags;
     private long checkedAt = System.nanoTime();
 
-    private volatile Loaded loaded = new Loaded("", Map.of());
+    private volatile Loaded loaded = new Loaded("", Map.of(), Map.of(), () -> false);
 
     /** Why the files cannot be used, or null. */
     private volatile String certificateProblem;
@@ -121,6 +126,11 @@ final class FileWatch {
     }
 
     FileFigures figures() {
-        return new FileFigures(loaded.expiries(), certificateProblem != null || operatorProblem != null);
+        Loaded now = loaded;
+        return new FileFigures(
+                now.expiries(),
+                now.authorityExpiries(),
+                now.refusedByPeers().getAsBoolean(),
+                certificateProblem != null || operatorProblem != null);
     }
 }

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -70,6 +71,34 @@ class FileWatchWireTest {
                             .contains("penstock_certificate_expiry_timestamp_seconds{listener=\"client\"} "
                                     + third.parsed().getNotAfter().toInstant().getEpochSecond()));
             assertThat(served(node, authority)).isEqualTo(third.parsed());
+        }
+    }
+
+    /** cert-manager renews an authority under the same name with a new key, and nothing updates the trusted file. */
+    @Test
+    void reportsItsAuthoritysEndAndACertificateOfARenewedAuthorityUntilTheFileListsIt() throws Exception {
+        TestingAuthority old = new TestingAuthority(directory.resolve("old/authority"));
+        TestingAuthority renewed = new TestingAuthority(directory.resolve("renewed/authority"));
+        mount(old.issue(TestingAuthority.EC, "/CN=node", TestingAuthority.LOCAL));
+        Issued mounted = new Issued(directory.resolve("data/tls.crt"), directory.resolve("data/tls.key"));
+        Path bundle = Files.copy(old.certificate(), directory.resolve("ca.pem"));
+        long end = new Issued(bundle, null).parsed().getNotAfter().toInstant().getEpochSecond();
+        String configuration = WATCHING
+                + "cluster { name: c, listen: \"127.0.0.1:-1\", tls { %s, ca_file: \"%s\" } }\n"
+                        .formatted(mounted.settings(), bundle);
+        try (TestingNodeProcess node = TestingProgram.OURS.start(directory, configuration)) {
+            // A check may read the certificate before the swap and the key after it.
+            node.allowError("Changed certificate files are not used");
+            assertThat(node.get("metrics").body()).contains("penstock_certificate_untrusted 0");
+
+            mount(renewed.issue(TestingAuthority.EC, "/CN=node", TestingAuthority.LOCAL));
+            eventually().until(() -> node.get("metrics").body().contains("penstock_certificate_untrusted 1"));
+
+            Files.writeString(bundle, Files.readString(renewed.certificate()), StandardOpenOption.APPEND);
+            eventually()
+                    .untilAsserted(() -> assertThat(node.get("metrics").body())
+                            .contains("penstock_certificate_untrusted 0")
+                            .contains("penstock_authority_expiry_timestamp_seconds{listener=\"cluster\"} " + end));
         }
     }
 

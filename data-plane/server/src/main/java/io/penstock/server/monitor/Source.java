@@ -33,7 +33,7 @@ public interface Source {
     }
 
     default FileFigures files() {
-        return new FileFigures(Map.of(), false);
+        return new FileFigures(Map.of(), Map.of(), false, false);
     }
 
     /** The version that the cluster has agreed on, 0 before it has, and the number of its members. */

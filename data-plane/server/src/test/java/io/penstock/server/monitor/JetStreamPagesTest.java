@@ -225,7 +225,8 @@ class JetStreamPagesTest {
         source.cluster = new Source.ClusterFigures(6, 7);
         source.metering = new MeteringFigures(8, 9, 10, 1_000);
         source.clock = InstantSource.fixed(Instant.ofEpochMilli(12_500));
-        source.files = new FileFigures(Map.of("mqtt", Instant.ofEpochSecond(12)), true);
+        source.files = new FileFigures(
+                Map.of("mqtt", Instant.ofEpochSecond(12)), Map.of("cluster", Instant.ofEpochSecond(13)), true, true);
 
         assertSamples("""
                 jetstream_region_conflicts 0
@@ -242,6 +243,8 @@ class JetStreamPagesTest {
                 metering_waiting_accounts 10
                 metering_report_age_seconds 11
                 certificate_expiry_timestamp_seconds{listener="mqtt"} 12
+                authority_expiry_timestamp_seconds{listener="cluster"} 13
+                certificate_untrusted 1
                 file_reload_failing 1
                 """);
     }

@@ -35,7 +35,7 @@ final class TestingSource implements Source, AutoCloseable {
     JetStreamSource jetStream;
     MeteringFigures metering;
     ClusterFigures cluster;
-    FileFigures files = new FileFigures(Map.of(), false);
+    FileFigures files = new FileFigures(Map.of(), Map.of(), false, false);
 
     private final ServerOptions options;
     private final Broker broker;

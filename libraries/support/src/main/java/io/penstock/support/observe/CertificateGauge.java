@@ -1,5 +1,6 @@
 package io.penstock.support.observe;
 
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.tls.CertificateUpdatedEvent;
 import io.quarkus.tls.TlsConfiguration;
@@ -11,16 +12,24 @@ import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.List;
 
-/** When the certificate that the service presents ends. It follows events, since the registry may hold a refused renewal. */
+/**
+ * Reports on the certificate that the service presents, and on its authority file. It follows events, since the registry may
+ * hold a refused renewal.
+ */
 @Singleton
 final class CertificateGauge implements GaugeSource {
-    private volatile Optional<Instant> expiry = Optional.empty();
+    private final OutgoingTls outgoing;
+    private volatile List<X509Certificate[]> chains = List.of();
+
+    CertificateGauge(OutgoingTls outgoing) {
+        this.outgoing = outgoing;
+    }
 
     void started(@Observes StartupEvent event, TlsConfigurationRegistry registry) {
         registry.getDefault().ifPresent(this::use);
@@ -39,29 +48,45 @@ final class CertificateGauge implements GaugeSource {
 
     @Override
     public void read(Gauges gauges) {
-        expiry.ifPresent(end -> gauges.add(
-                "penstock_certificate_expiry_timestamp_seconds",
-                "When the first certificate of the listener's chain ends.",
-                end.getEpochSecond(),
-                "listener",
-                "https"));
+        List<X509Certificate[]> served = chains;
+        served.stream()
+                .flatMap(Arrays::stream)
+                .map(link -> link.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .ifPresent(end -> gauges.add(
+                        "penstock_certificate_expiry_timestamp_seconds",
+                        "When the first certificate of the listener's chain ends.",
+                        end.getEpochSecond(),
+                        "listener",
+                        "https"));
+        outgoing.authorityExpiry().ifPresent(end -> {
+            gauges.add(
+                    "penstock_authority_expiry_timestamp_seconds",
+                    "When the first authority of the authority file ends.",
+                    end.getEpochSecond(),
+                    "listener",
+                    "outgoing");
+            gauges.add(
+                    "penstock_certificate_untrusted",
+                    "Whether the service's own authorities refuse its certificate.",
+                    served.stream().allMatch(outgoing::trustsIssuerOf) ? 0 : 1);
+        });
     }
 
     private void use(TlsConfiguration tls) {
-        expiry = Optional.ofNullable(tls.getKeyStore()).flatMap(CertificateGauge::firstExpiry);
+        chains = tls.getKeyStore() == null ? List.of() : chainsOf(tls.getKeyStore());
     }
 
-    private static Optional<Instant> firstExpiry(KeyStore store) {
+    private static List<X509Certificate[]> chainsOf(KeyStore store) {
         try {
-            Stream.Builder<Instant> ends = Stream.builder();
+            List<X509Certificate[]> all = new ArrayList<>();
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias)) {
-                    for (Certificate link : store.getCertificateChain(alias)) {
-                        ends.add(((X509Certificate) link).getNotAfter().toInstant());
-                    }
+                    Certificate[] chain = store.getCertificateChain(alias);
+                    all.add(Arrays.copyOf(chain, chain.length, X509Certificate[].class));
                 }
             }
-            return ends.build().min(Comparator.naturalOrder());
+            return all;
         } catch (KeyStoreException notLoaded) {
             throw new IllegalStateException(notLoaded);
         }

@@ -9,8 +9,11 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.logging.Logger;
@@ -27,6 +30,7 @@ final class Authorities {
 
     private byte[] content;
     private X509ExtendedTrustManager manager;
+    private Optional<Instant> firstEnd = Optional.empty();
     private boolean failing;
 
     /** @throws IllegalArgumentException when the file holds no certificates */
@@ -71,6 +75,14 @@ final class Authorities {
         return failing;
     }
 
+    /** When the first authority of the file ends. Empty without a file. */
+    synchronized Optional<Instant> firstEnd() {
+        if (file.isPresent()) {
+            var _ = current();
+        }
+        return firstEnd;
+    }
+
     private void read(Path path) throws IOException, GeneralSecurityException {
         byte[] now = Files.readAllBytes(path);
         if (Arrays.equals(now, content)) {
@@ -81,6 +93,9 @@ final class Authorities {
         if (trusted.isEmpty()) {
             throw new CertificateException("it is empty");
         }
+        Optional<Instant> end = trusted.stream()
+                .map(authority -> ((X509Certificate) authority).getNotAfter().toInstant())
+                .min(Comparator.naturalOrder());
         if (withSystem) {
             trusted.addAll(List.of(managerOf(null).getAcceptedIssuers()));
         }
@@ -91,6 +106,7 @@ final class Authorities {
         }
         manager = managerOf(store);
         content = now;
+        firstEnd = end;
     }
 
     private static X509ExtendedTrustManager managerOf(KeyStore store) throws GeneralSecurityException {

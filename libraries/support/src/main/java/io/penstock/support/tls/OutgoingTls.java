@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -77,6 +80,21 @@ public final class OutgoingTls {
             builder.sslContext(sslContext()).hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs);
         }
         return builder;
+    }
+
+    /** When the first authority of the file ends. Empty without a file. */
+    public Optional<Instant> authorityExpiry() {
+        return authorities.firstEnd();
+    }
+
+    /** Whether these authorities accept a server's chain, whatever host it names. For reports only. */
+    public boolean trustsIssuerOf(X509Certificate[] chain) {
+        try {
+            authorities().checkServerTrusted(chain, "UNKNOWN");
+            return true;
+        } catch (CertificateException _) {
+            return false;
+        }
     }
 
     boolean isFailing() {

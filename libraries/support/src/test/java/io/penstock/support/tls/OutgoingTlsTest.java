@@ -28,6 +28,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +175,31 @@ class OutgoingTlsTest {
         } finally {
             renewal.stop(null);
         }
+    }
+
+    @Test
+    void reportsTheEarliestEndInTheFileAsItIsNowAndNoneOfTheJvms() throws Exception {
+        String request = "req -x509 -key a.key -subj /CN=NAME -days NAME -out NAME.pem";
+        openssl(request, "36500");
+        Path file = Files.copy(directory.resolve("36500.pem"), directory.resolve("ends.pem"));
+        OutgoingTls tls = OutgoingTls.of(Optional.of(file), true);
+        Instant soon = keys("a").getCertificateChain("own")[0].getNotAfter().toInstant();
+        assertThat(tls.authorityExpiry().orElseThrow()).isAfter(soon.plus(Duration.ofDays(36_000)));
+
+        Files.writeString(file, Files.readString(file) + Files.readString(directory.resolve("a.pem")));
+        assertThat(tls.authorityExpiry()).contains(soon);
+        assertThat(OutgoingTls.of(Optional.empty()).authorityExpiry()).isEmpty();
+    }
+
+    @Test
+    void anAuthorityOfTheSameNameWithAnotherKeyIsNotTheIssuer() throws Exception {
+        openssl("req -x509 -key b.key -subj /CN=a -out NAME.pem", "renewed");
+        X509Certificate[] chain = keys("a").getCertificateChain("own");
+
+        assertThat(OutgoingTls.of(Optional.of(directory.resolve("a.pem"))).trustsIssuerOf(chain))
+                .isTrue();
+        assertThat(OutgoingTls.of(Optional.of(directory.resolve("renewed.pem"))).trustsIssuerOf(chain))
+                .isFalse();
     }
 
     @Test
