@@ -9,6 +9,9 @@ ROOT=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd)
 KEYS="cluster-password session operator backup-key control-plane-to-account-service control-plane-to-billing
   billing-to-account-service connectors-to-control-plane connectors-to-account-service console-client control-plane-client"
 CERTIFICATE_DAYS=825
+MIN_AUTHORITY_DAYS=365
+# The version of pg_dump in the admin image, as in deploy/packaging/tree.sh.
+DUMP_VERSION=$(sed -n 's|.*<postgres-amd64.version>\([0-9]*\).*|\1|p' "$ROOT/pom.xml")
 
 usage() {
   cat <<'TEXT'
@@ -95,8 +98,22 @@ read_cluster() {
   fi
 }
 
+# Nothing renews the Secret of the authorities, so it must outlive the certificates that they sign.
+check_authorities() {
+  local line certificate='' facts
+  while IFS= read -r line || [ -n "$line" ]; do
+    certificate+=$line$'\n'
+    [[ $line == *'END CERTIFICATE'* ]] || continue
+    facts=$(quiet_openssl x509 -noout -subject -enddate <<<"$certificate")
+    openssl x509 -noout -checkend $((MIN_AUTHORITY_DAYS * 86400)) <<<"$certificate" >/dev/null ||
+      echo "WARNING: an authority ends within $MIN_AUTHORITY_DAYS days (${facts//$'\n'/, }), and nothing adds its successor to the Secret" \
+        "$ca_secret. For cert-manager, use deploy/helm/examples/authority.yaml." >&2
+    certificate=''
+  done <"$work/bundle"
+}
+
 read_server() {
-  local port
+  local port version
   read -r PGHOST port PGSSLMODE < <(setting server)
   export PGHOST PGSSLMODE PGPORT=${PGPORT:-$port} PGUSER=${PGUSER:-postgres} PGDATABASE=${PGDATABASE:-postgres} PGCONNECT_TIMEOUT=20
   if [[ $PGSSLMODE == verify-* ]]; then
@@ -106,7 +123,10 @@ read_server() {
   sql -c 'select rolname from pg_roles' >"$work/roles" || die "cannot log in to PostgreSQL at $PGHOST:$PGPORT as $PGUSER; see --help."
   sql -c 'select datname from pg_database' >"$work/databases"
   [ -n "$(setting backup)" ] || return 0
-  [ "$(sql -c 'show server_version_num')" -ge 170000 ] ||
+  version=$(sql -c 'show server_version_num')
+  [ $((version / 10000)) -le "$DUMP_VERSION" ] ||
+    echo "WARNING: every backup will fail, because the admin image has pg_dump $DUMP_VERSION, which refuses PostgreSQL $((version / 10000))." >&2
+  [ "$version" -ge 170000 ] ||
     echo "WARNING: this PostgreSQL is older than 17. Backups will restore only into a server of 17 or later." >&2
   if [ "$(setting backup)" = with-keycloak ] && [ -z "${KC_DB_PASSWORD-}" ] && ! listed databases "$(setting database.keycloak)"; then
     die "the backup expects Keycloak's database on $PGHOST. Set KC_DB_PASSWORD to make it, or backup.keycloak=false if it is elsewhere."
@@ -277,6 +297,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 read_values
 read_cluster
+check_authorities
 read_server
 merge_keys
 refuse_lost_keys

@@ -3,6 +3,7 @@ images:
   registry: registry.example.com
 tls:
   certManager:
+    # authority.yaml makes it.
     internalIssuer: {kind: Issuer, name: penstock-ca}
     # It must solve DNS-01: the NATS, WebSocket and MQTT names have no port 80 for HTTP-01.
     publicIssuer: {kind: ClusterIssuer, name: letsencrypt}

@@ -31,6 +31,7 @@ tls:
   secrets: {public: "", controlPlane: "", broker: "", accountService: "", billing: ""}
   # With an issuerRef such as {kind: ClusterIssuer, name: internal}, cert-manager makes and renews those Secrets.
   certManager:
+    # Its authority must keep its key, because nothing updates tls.ca. See examples/authority.yaml.
     internalIssuer: {}
     # An ACME issuer must solve DNS-01.
     publicIssuer: {}

@@ -43,7 +43,7 @@ open_namespaces() {
   local home=$1
   if [ -e "$home/holder.pid" ]; then return 0; fi
   [ -z "$(ls -A "$home")" ] || die "$home holds no running cluster and is not empty."
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7 -subj "/CN=Penstock test authority" \
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "/CN=Penstock test authority" \
     -keyout "$home/ca.key" -out "$home/ca.crt" 2>/dev/null
   echo "127.0.0.1 localhost $(hostname)" >"$home/hosts"
   touch "$home/resolv.conf"

@@ -136,6 +136,43 @@ test('a Windows line ending is refused, and a plain one is dropped', () => {
   expect(stored('penstock-secrets', 's3-secret-key')).toBe('key');
 });
 
+test('a PostgreSQL that the backup cannot serve is named, at both bounds', () => {
+  const psql = run('which', ['psql']).trim();
+  const script = `#!/bin/sh\ncase "$*" in *server_version_num*) echo "$SERVER" ;; *) exec ${psql} "$@" ;; esac\n`;
+  writeFileSync(inHome('other-server', 'psql'), script, { mode: 0o755 });
+  const PATH = `${inHome('other-server')}:${process.env.PATH ?? ''}`;
+  expect(setUp(0, { PATH, SERVER: '160009' })).toContain('older than 17');
+  expect(setUp(0, { PATH, SERVER: '180099' })).not.toContain('WARNING');
+  expect(setUp(0, { PATH, SERVER: '190000' })).toContain('pg_dump 18, which refuses PostgreSQL 19');
+});
+
+test("an authority with cert-manager's default life is named, and the example's lasts and keeps its key", () => {
+  const example = readFileSync(join(EXAMPLE, '..', 'authority.yaml'), 'utf8');
+  expect(example).toContain('rotationPolicy: Never');
+  const kept = stored('penstock-ca', 'ca.crt');
+  const trust = (bundle: string) =>
+    kubectl(['patch', 'secret', 'penstock-ca', '-p', JSON.stringify({ stringData: { 'ca.crt': bundle } })]);
+  const withAuthority = (days: number) => {
+    const request = `req -x509 -days ${days} -subj /CN=issuer -key ${inHome('ca.key')}`;
+    trust(kept + run('openssl', request.split(' ')).trim());
+    return setUp(0);
+  };
+  expect(withAuthority(90)).toMatch(/an authority ends within 365 days \(subject=CN ?= ?issuer, notAfter=/);
+  expect(withAuthority(Number(/duration: (\d+)h/.exec(example)?.[1]) / 24)).not.toContain('WARNING');
+  trust(kept);
+});
+
+test("the example for AWS makes every listener's balancer public", async () => {
+  const aws = join(EXAMPLE, '..', 'aws.yaml');
+  const leafnodes = { enabled: true, host: 'leaf.example.com' };
+  const manifest = await mustHelm(['template', 'penstock', CHART, '--kube-version=1.34.0'], EXAMPLE, aws, {
+    leafnodes,
+  });
+  const balancers = manifest.split('\n---').filter((one) => /^(kind: Ingress| +type: LoadBalancer)$/m.test(one));
+  expect(balancers).toHaveLength(5);
+  for (const balancer of balancers) expect(balancer).toContain('scheme: internet-facing');
+});
+
 test('a new authority or host that the kept Secrets lack is named', () => {
   appendFileSync(inHome('ca.crt'), readFileSync(certificate('further', ['further.test']).cert));
   const output = setUp(0, {}, { leafnodes: { enabled: true, host: 'leaf.example.com' } });
