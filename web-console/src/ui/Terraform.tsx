@@ -18,7 +18,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** The resource that an object is to Terraform, with what takes the existing one over. */
+/** Shows an object as a Terraform resource, with the import block that adopts the existing object. */
 export function TerraformDialog({ kind, object, what, opened, onClose }: Omit<Props, 'size' | 'label'>) {
   const made = render(kind, object);
   const text = `${made.resource}\n${made.importBlock}`;
