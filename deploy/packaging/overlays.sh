@@ -26,4 +26,5 @@ stage_broker_overlay() {
 stage_overlays() {
   stage_busybox_overlay
   stage_broker_overlay
+  stage_trial_overlay
 }

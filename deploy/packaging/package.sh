@@ -20,6 +20,8 @@ PARTS="archive broker images provider chart bom javadoc"
 . "$PACKAGING/system.sh"
 # shellcheck source=deploy/packaging/overlays.sh
 . "$PACKAGING/overlays.sh"
+# shellcheck source=deploy/packaging/trial.sh
+. "$PACKAGING/trial.sh"
 # shellcheck source=deploy/packaging/bom.sh
 . "$PACKAGING/bom.sh"
 
@@ -34,7 +36,7 @@ Usage: ./penstock package [OPTIONS] [PART ...]      into target/release, with SH
 
   archive    the whole product with its Java runtime, Keycloak and PostgreSQL
   broker     the broker alone with its Java runtime
-  images     OCI archives of broker, account-service, control-plane, billing, connectors and admin
+  images     OCI archives of broker, account-service, control-plane, billing, connectors, admin and trial
   provider   the Terraform provider in the layout of a mirror
   chart      the Helm chart
   bom        the bill of materials, in CycloneDX JSON

@@ -131,6 +131,7 @@ make_postgres_server() {
 
 # What only bin/penstock needs, and the samples. Keycloak is built and PostgreSQL unpacked here, to shorten a first start.
 stage_local_stack() {
+  [ ! -d "$TREE/lib/local-stack" ] || return 0
   KEYCLOAK_VERSION=$(pom_value keycloak.version)
   POSTGRES_JAR=$ROOT/local-stack/target/lib/embedded-postgres-binaries-linux-${ARCH/arm64/arm64v8}
   POSTGRES_JAR+=-$(pom_value "postgres-$ARCH.version").jar

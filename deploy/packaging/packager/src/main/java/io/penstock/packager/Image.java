@@ -42,7 +42,8 @@ record Image(
                     "penstock-admin",
                     List.of("lib/postgresql-client", "lib/admin/lib", "lib/admin"),
                     List.of(),
-                    UnaryOperator.identity()));
+                    UnaryOperator.identity()),
+            TrialImage.describe());
 
     private static Image service(String name) {
         return new Image(
