@@ -70,7 +70,8 @@ public final class MailPages {
             send(exchange, 404, "application/json", "{\"error\":\"there is no such mail\"}");
         } else if (parts.length == 2 && parts[1].equals("html")) {
             exchange.getResponseHeaders().add(POLICY, SANDBOX);
-            send(exchange, 200, "text/html", mail.html());
+            // The console refuses to load in the mail's frame.
+            send(exchange, 200, "text/html", mail.html() + "<base target=\"_blank\">");
         } else {
             send(exchange, 200, "application/json", JSON.writeValueAsString(mail));
         }
