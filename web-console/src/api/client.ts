@@ -50,7 +50,8 @@ api.use(headers);
 
 /** One key for one press of a button: a retry of the same press repeats it. */
 export function newIdempotencyKey(): string {
-  return crypto.randomUUID();
+  // Pages served over plain HTTP from another host have no crypto.randomUUID.
+  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 type Dry = { affected: unknown } | { would_purge: unknown };
