@@ -48,12 +48,12 @@ make_trial() {
 }
 
 stage_trial_overlay() {
-  local root=$TREE/overlays/trial/opt/penstock input
+  local prefix=$TREE/overlays/trial/opt/penstock input
   stage_local_stack
   # The JVM ignores a class archive if a jar's time differs from that in training. Jib gives every file this time.
   # shellcheck disable=SC2086 # a list of folders
   input=$(cd "$TREE/lib" && find $TRAINED_SERVICES -name '*.jar' -exec touch -d @1 {} + -exec cksum {} + | LC_ALL=C sort)
   cached trial "$input $(cat "$STAGE/runtime.key" "$PACKAGING/trial.sh")" make_trial
-  mkdir -p "$root/lib"
-  cp -al "$STAGE/trial" "$root/lib/trial"
+  mkdir -p "$prefix/lib"
+  cp -al "$STAGE/trial" "$prefix/lib/trial"
 }

@@ -62,7 +62,8 @@ const demo = () => ({
 const nats = (port: number, ...args: string[]) =>
   run(['nats', '--no-context', '--timeout', '60s', '--server', `127.0.0.1:${String(port)}`, ...args]);
 
-const kept = (port: number) => nats(port, '--creds', join(folder, 'first.creds'), 'stream', 'get', 'KEPT', '-S', 'kept');
+const kept = (port: number) =>
+  nats(port, '--creds', join(folder, 'first.creds'), 'stream', 'get', 'KEPT', '-S', 'kept');
 
 /** Creates a credential in the console, and returns its file. */
 async function downloadCredential(page: Page, name: string): Promise<string> {
@@ -70,7 +71,10 @@ async function downloadCredential(page: Page, name: string): Promise<string> {
   await page.getByRole('dialog').getByLabel('Name').fill(name);
   await page.getByRole('dialog').getByRole('button', { name: 'Create credential' }).click();
   const download = page.waitForEvent('download');
-  await page.getByRole('dialog', { name: /is ready/ }).getByRole('button', { name: 'Download' }).click();
+  await page
+    .getByRole('dialog', { name: /is ready/ })
+    .getByRole('button', { name: 'Download' })
+    .click();
   const file = join(folder, `${name}.creds`);
   await (await download).saveAs(file);
   return file;
@@ -91,7 +95,7 @@ test('a wrong setting, user or mount fails with its cause', () => {
     [['--user', '0'], 'leave out --user'],
     [['--volume', `${folder}:/data`], 'chown 10001'],
   ] as const) {
-    const { code, output } = attempt(['docker', 'run', '--rm', ...options, image]);
+    const { code, output } = attempt(['docker', 'run', ...options, image]);
     expect(output).toContain(cause);
     expect(code).toBe(1);
   }
@@ -149,7 +153,9 @@ test('a new user signs up through the mail page, and stores a message', async ({
 });
 
 test('only the five ports for users are open, and the web port keeps the rest inside', async () => {
-  const open = inside("netstat -ltn | awk '/LISTEN/ && $4 !~ /127\\.0\\.0\\.[12]:/ { sub(/.*:/, \"\", $4); print $4 }'");
+  const open = inside(
+    'netstat -ltn | awk \'/LISTEN/ && $4 !~ /127\\.0\\.0\\.[12]:/ { sub(/.*:/, "", $4); print $4 }\'',
+  );
   expect(open.split('\n').sort()).toEqual(['1883', '4222', '7422', '8080', '9222']);
   for (const [path, status] of [
     ['/realms/penstock/.well-known/openid-configuration', 200],
@@ -170,7 +176,7 @@ test('penstock token gives a token that works outside', async () => {
 });
 
 test('a second container on the volume is refused', () => {
-  const { code, output } = attempt(['docker', 'run', '--rm', ...VOLUME, image]);
+  const { code, output } = attempt(['docker', 'run', ...VOLUME, image]);
   expect(output).toContain('another container uses the volume');
   expect(code).toBe(1);
 });

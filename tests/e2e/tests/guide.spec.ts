@@ -19,7 +19,7 @@ const pages = [...readFileSync(join(guide, 'README.md'), 'utf8').matchAll(/^\| \
 /** These pages need two regions, so account-failover.regions.ts runs them. */
 const REGION_PAGES = ['regions.md', 'failover.md'];
 /** These pages need a container engine, so the suite `containers` runs them. */
-const CONTAINER_PAGES = ['testing.md'];
+const CONTAINER_PAGES = ['testing.md', 'trial.md'];
 
 let reader: Tenant;
 let env: NodeJS.ProcessEnv;

@@ -93,6 +93,8 @@ public record Programs(Path root, boolean packaged) {
                 .map(classes -> List.of(
                         "-XX:SharedArchiveFile=" + classes,
                         "-XX:+UseCompactObjectHeaders",
+                        // The JVM logs errors about the module graph, which it does not need to use the classes.
+                        "-Xlog:cds=off",
                         // At its own address, the archive's pages stay in the page cache and are not copied.
                         "-XX:+UnlockDiagnosticVMOptions",
                         "-XX:ArchiveRelocationMode=0"))
