@@ -39,7 +39,7 @@ command=${1:-help}
 [ $# -eq 0 ] || shift
 case $command in
   up | down | status | logs | token | trial | node | region | drill | clock)
-    java -Xmx384m -Dpenstock.root="$root" -Dpenstock.command="$0" -jar "$root/lib/local-stack/penstock-local-stack.jar" "$command" "$@"
+    java -Xms16m -Xmx384m -Dpenstock.root="$root" -Dpenstock.command="$0" -jar "$root/lib/local-stack/penstock-local-stack.jar" "$command" "$@"
     ;;
   admin) exec "$root/bin/penstock-admin" "$@" ;;
   move-in) java -jar "$root/lib/move-in/penstock-move-in.jar" "$@" ;;
