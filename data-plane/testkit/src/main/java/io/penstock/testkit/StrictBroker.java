@@ -16,7 +16,9 @@ public final class StrictBroker {
     private static final String JAVA_OPTIONS =
             "-ea:io.penstock... -Dpenstock.jetstream.loops=3 -Dpenstock.noWarmUp=true";
     private static final String FAILED_ASSERTION = "java.lang.AssertionError";
-    private static final List<String> ERRORS = List.of("[ERR] ", "[FTL] ", "Exception in thread ");
+
+    /** The last two come from the JVM or a library, which bypass the server's log. */
+    private static final List<String> ERRORS = List.of("[ERR] ", "[FTL] ", "Exception in thread ", "WARNING: ");
 
     private StrictBroker() {}
 
