@@ -11,7 +11,6 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.util.HashSet;
@@ -98,7 +97,7 @@ final class InactivityTimers {
             Countdown countdown = new Countdown(consumer.name());
             schedule(countdown, Math.min(threshold, LONGEST_WAIT) + firstCheckDelay(consumer.config()));
             countdowns.add(countdown);
-            if (isOrderedReader(consumer.config())) {
+            if (ConsumerRules.isOrderedReader(consumer.config())) {
                 readers.add(consumer.name());
             }
         }
@@ -109,14 +108,6 @@ final class InactivityTimers {
         boolean exact = !config.deliverSubject().isEmpty()
                 && config.inactiveThreshold() != ConsumerConfigRules.EPHEMERAL_THRESHOLD;
         return exact || !config.durableName().isEmpty() ? 0 : FIRST_CHECK_DELAY_NANOS;
-    }
-
-    /** Libraries create these for watches, key lists and ordered reads, and create them again when they are gone. */
-    private static boolean isOrderedReader(ConsumerConfig config) {
-        return config.durableName().isEmpty()
-                && config.ackPolicy() == AckPolicy.NONE
-                && config.numReplicas() == 1
-                && ConsumerRules.counts(config);
     }
 
     /** Deletes some unused ordered readers before their time; returns whether any is being deleted. */

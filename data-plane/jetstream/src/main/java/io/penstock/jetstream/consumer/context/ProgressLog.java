@@ -12,6 +12,9 @@ public final class ProgressLog {
     /** How long progress nobody waits for may stay out of the log. */
     private static final long LAZY_NANOS = 10_000_000L;
 
+    /** The same for an ordered consumer. Its client creates it again if the next leader repeats a message. */
+    private static final long ORDERED_NANOS = 1_000_000_000L;
+
     private final GroupLoop loop;
 
     /** Ends the loop's turn soon. */
@@ -20,6 +23,7 @@ public final class ProgressLog {
     private final LinkedHashSet<ProgressWriter> unlogged = new LinkedHashSet<>();
     private boolean urgent;
     private GroupLoop.Timer timer;
+    private long timerNanos;
 
     public ProgressLog(GroupLoop loop, Runnable soon) {
         this.loop = loop;
@@ -30,14 +34,24 @@ public final class ProgressLog {
     public void of(ProgressWriter consumer, boolean waitedFor) {
         unlogged.add(consumer);
         urgent |= waitedFor;
+        long delay = consumer.isOrdered() ? ORDERED_NANOS : LAZY_NANOS;
         if (waitedFor) {
             soon.run();
-        } else if (timer == null) {
-            timer = loop.schedule(LAZY_NANOS, () -> {
+        } else if (timer == null || delay < timerNanos) {
+            cancelTimer();
+            timerNanos = delay;
+            timer = loop.schedule(delay, () -> {
                 timer = null;
                 urgent = true;
                 soon.run();
             });
+        }
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
         }
     }
 
@@ -50,8 +64,9 @@ public final class ProgressLog {
         return unlogged.isEmpty();
     }
 
-    public boolean hasAnyOf(StreamMachine stream) {
-        return unlogged.stream().anyMatch(consumer -> consumer.isOf(stream));
+    /** Whether a consumer of this stream may have acks that are not in the log. */
+    public boolean hasAcksOf(StreamMachine stream) {
+        return unlogged.stream().anyMatch(consumer -> consumer.isOf(stream) && !consumer.isOrdered());
     }
 
     /** Puts it into the log, as far as the log takes entries. */
@@ -60,10 +75,7 @@ public final class ProgressLog {
         if (unlogged.isEmpty() || !writable) {
             return;
         }
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        cancelTimer();
         ProgressWriter[] now = unlogged.toArray(ProgressWriter[]::new);
         unlogged.clear();
         for (ProgressWriter consumer : now) {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerOps;
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetter;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
@@ -15,6 +16,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -27,6 +29,9 @@ import java.util.stream.LongStream;
 public final class ProgressWriter {
     /** This much progress goes into the log without waiting for more. */
     private static final long URGENT_BYTES = 8 << 10;
+
+    /** The same for an ordered consumer: about 32,000 deliveries. */
+    private static final long URGENT_ORDERED_BYTES = 64 << 10;
 
     private final ConsumerContext context;
     private final ConsumerOps ops = new ConsumerOps();
@@ -241,7 +246,7 @@ public final class ProgressWriter {
 
     private void written() {
         if (tracked) {
-            context.shared().progress().of(this, ops.length() > URGENT_BYTES);
+            context.shared().progress().of(this, ops.length() > (isOrdered() ? URGENT_ORDERED_BYTES : URGENT_BYTES));
         } else {
             ops.clear();
         }
@@ -302,6 +307,13 @@ public final class ProgressWriter {
                 && !committed.hasDeadLetterWork()
                 && committed.deliveredStream() == live.deliveredStream()
                 && committed.deliveredConsumer() == live.deliveredConsumer();
+    }
+
+    /** Whether this is a client library's ordered consumer, on whose progress no stored message depends. */
+    boolean isOrdered() {
+        return live.config().memStorage()
+                && ConsumerRules.isOrderedReader(live.config())
+                && context.machine().config().retention() == RetentionPolicy.LIMITS;
     }
 
     boolean isOf(StreamMachine stream) {

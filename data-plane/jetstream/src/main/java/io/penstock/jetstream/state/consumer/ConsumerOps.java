@@ -29,7 +29,10 @@ public final class ConsumerOps {
     /** First delivery of a message that was waiting or redriven; its sequence. Higher codes are {@link DeadLetterOps}. */
     public static final int DELIVER_WAITING = 9;
 
-    private final ByteWriter out = new ByteWriter(64);
+    /** A larger buffer is dropped after its batch, because no account is charged for it. */
+    private static final int MAX_KEPT_BYTES = 1 << 10;
+
+    private ByteWriter out = new ByteWriter(64);
 
     public void deliver(long distance) {
         out.u8(DELIVER).varint(distance);
@@ -88,6 +91,9 @@ public final class ConsumerOps {
     public byte[] take() {
         byte[] bytes = out.toBytes();
         out.clear();
+        if (bytes.length > MAX_KEPT_BYTES) {
+            out = new ByteWriter(64);
+        }
         return bytes;
     }
 }

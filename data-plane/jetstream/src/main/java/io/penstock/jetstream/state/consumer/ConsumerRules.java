@@ -75,6 +75,14 @@ public final class ConsumerRules {
         return !consumer.direct() && !consumer.sourcing();
     }
 
+    /** Libraries create these for watches, key lists and ordered reads, and create them again when they are gone. */
+    public static boolean isOrderedReader(ConsumerConfig config) {
+        return config.durableName().isEmpty()
+                && config.ackPolicy() == AckPolicy.NONE
+                && config.numReplicas() == 1
+                && counts(config);
+    }
+
     /** Whether a user who may only read a bucket created the consumer. */
     public static boolean isReaders(ConsumerConfig consumer) {
         return consumer.metadata().containsKey(READER_KEY);

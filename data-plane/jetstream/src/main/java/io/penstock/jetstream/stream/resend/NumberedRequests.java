@@ -257,7 +257,7 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         // This task runs after those that handle the requests.
         group.loop().execute(() -> {
             // Other streams' progress goes on waiting for an entry to share.
-            if (progress.hasAnyOf(machine)) {
+            if (progress.hasAcksOf(machine)) {
                 progress.log(group.writable());
             }
             group.loopContext().soon();
