@@ -17,7 +17,6 @@ import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.PullRequest;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,11 +63,6 @@ final class ClientPulls implements InboxPulls.Streams {
 
     private long checkMillis = MIN_CHECK_MILLIS;
 
-    /** Most clients send one body again and again. */
-    private byte[] lastBody;
-
-    private PullRequest lastRequest;
-
     private static final class Inbox {
         final InboxPulls pulls = new InboxPulls(System::nanoTime);
         final SubscriptionEntry subscription;
@@ -101,13 +95,8 @@ final class ClientPulls implements InboxPulls.Streams {
         if (message.trace() != null || message.payloadLength() > MAX_BODY_BYTES) {
             return null;
         }
-        byte[] body = message.payload();
         try {
-            if (!Arrays.equals(body, lastBody)) {
-                lastRequest = PullBody.parse(body);
-                lastBody = body;
-            }
-            return lastRequest;
+            return PullBody.parse(message.payload());
         } catch (InvalidJsonException _) {
             return null;
         }

@@ -4,14 +4,35 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** The body of a pull request: JSON or a count. As in nats-server, anything else asks for one message. */
 public final class PullBody {
     private static final PullRequest ONE = batch(1);
 
+    private static final int MAX_CACHED_BYTES = 256;
+
+    private record Parsed(byte[] body, PullRequest request) {}
+
+    /** Clients send the same few bodies again and again. The entries are immutable, so threads need no lock. */
+    private static final Parsed[] CACHE = new Parsed[64];
+
     private PullBody() {}
 
     public static PullRequest parse(byte[] body) throws InvalidJsonException {
+        if (body.length > MAX_CACHED_BYTES) {
+            return read(body);
+        }
+        int slot = Math.floorMod(Arrays.hashCode(body), CACHE.length);
+        Parsed parsed = CACHE[slot];
+        if (parsed == null || !Arrays.equals(parsed.body, body)) {
+            parsed = new Parsed(body.clone(), read(body));
+            CACHE[slot] = parsed;
+        }
+        return parsed.request;
+    }
+
+    private static PullRequest read(byte[] body) throws InvalidJsonException {
         String text = new String(body, StandardCharsets.UTF_8).strip();
         if (text.isEmpty()) {
             return ONE;
