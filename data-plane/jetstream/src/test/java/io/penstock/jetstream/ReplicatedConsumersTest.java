@@ -76,6 +76,24 @@ class ReplicatedConsumersTest {
     }
 
     @Test
+    void keyedMessagesThatWaitForTheLogKeepTheirPayloadsWhileReadBuffersAreReused() {
+        nodes.create("S", "\"subjects\":[\"s.>\",\"filler\"]");
+        List<String> payloads = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            payloads.add("payload " + i);
+            nodes.publish("s." + i, payloads.getLast(), "s" + i);
+            nodes.publish("filler", "x".repeat(140_000), "filler" + i);
+        }
+        nodes.runWithCheckpoints(2);
+        nodes.createConsumer("S", "c", filtered("s.>") + ",\"metadata\":{\"penstock.key_token\":\"2\"}");
+
+        Inbox box = nodes.pull("S", "c", "100");
+        nodes.cluster.run(SECOND);
+
+        assertThat(box.messages).extracting(Message::payload).isEqualTo(payloads);
+    }
+
+    @Test
     void aNewFilterIsCountedAtOnceAndByTheNextLeader() {
         nodes.create("S", "\"subjects\":[\"foo.*\"]");
         nodes.publish("foo.a", "a", "a");

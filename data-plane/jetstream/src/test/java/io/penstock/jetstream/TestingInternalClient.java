@@ -10,6 +10,7 @@ import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.protocol.Subjects;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -143,7 +144,7 @@ final class TestingInternalClient implements InternalClient {
             String subject,
             String reply,
             byte[] headers,
-            byte[] payload) {
+            ByteBuffer payload) {
         return subject.equals(withheld)
                 ? Outcome.WITHHELD
                 : InternalClient.super.offer(authority, recipient, route, subject, reply, headers, payload);

@@ -106,6 +106,11 @@ public interface StreamStore extends AutoCloseable {
      */
     StoredMessage load(long sequence);
 
+    /** As {@link #load}, without a copy of the payload where the store can avoid one. */
+    default MessageView view(long sequence) {
+        return MessageView.of(load(sequence));
+    }
+
     /** The time of a message, or -1 when it is not held. Never uses the archive. */
     default long timestampOf(long sequence) {
         StoredMessage message = load(sequence);

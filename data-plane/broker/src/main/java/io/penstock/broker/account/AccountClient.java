@@ -106,7 +106,8 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean publish(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
-        return offer(authority, Recipient.ANY, subject, subject, reply, headers, payload) == Outcome.RECEIVED;
+        return send(authority, Recipient.ANY, subject, subject, reply, headers, payload, Content::set, Router::route)
+                == Outcome.RECEIVED;
     }
 
     @Override
@@ -116,7 +117,17 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return offer(Authority.REPLY, Recipient.ANY, route, subject, reply, headers, payload) == Outcome.RECEIVED;
+        return send(
+                        Authority.REPLY,
+                        Recipient.ANY,
+                        route,
+                        subject,
+                        reply,
+                        headers,
+                        payload,
+                        Content::set,
+                        Router::route)
+                == Outcome.RECEIVED;
     }
 
     @Override
@@ -127,8 +138,9 @@ final class AccountClient implements InternalClient {
             String subject,
             String reply,
             byte[] headers,
-            byte[] payload) {
-        return send(authority, recipient, route, subject, reply, headers, payload, Content::set, Router::route);
+            ByteBuffer payload) {
+        ByteBuffer head = ByteBuffer.wrap(headers);
+        return send(authority, recipient, route, subject, reply, head, payload, Content::set, Router::route);
     }
 
     @Override

@@ -110,8 +110,10 @@ public interface InternalClient {
             String subject,
             String reply,
             byte[] headers,
-            byte[] payload) {
-        return deliver(route, subject, reply, headers, payload) ? Outcome.RECEIVED : Outcome.NO_RECEIVER;
+            ByteBuffer payload) {
+        return deliver(route, subject, reply, ByteBuffer.wrap(headers), payload)
+                ? Outcome.RECEIVED
+                : Outcome.NO_RECEIVER;
     }
 
     /** Tells the sender of a request that nobody took it, if its connection has asked for such notices. */

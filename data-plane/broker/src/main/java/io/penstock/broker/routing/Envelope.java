@@ -484,6 +484,9 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public byte[] payload() {
+        if (content.payloadInArray() != null) {
+            return content.payloadInArray().toArray();
+        }
         byte[] copy = new byte[payloadLength()];
         copyPayload(copy, 0);
         return copy;

@@ -26,6 +26,7 @@ import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.protocol.Subjects;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,7 +251,7 @@ class AuthorityRulesTest {
         listen(in(one, "PLAIN"), PULL, Receiver.FUNCTION, RoutedMessage::payload);
         assertThat(in(one, "PLAIN")
                         .internalClient(ConnectionKind.JETSTREAM)
-                        .offer(Authority.COMMAND, Recipient.ANY, PULL, "shown", null, EMPTY, EMPTY))
+                        .offer(Authority.COMMAND, Recipient.ANY, PULL, "shown", null, EMPTY, ByteBuffer.wrap(EMPTY)))
                 .isEqualTo(InternalClient.Outcome.NO_RECEIVER);
     }
 
@@ -360,7 +361,7 @@ class AuthorityRulesTest {
     void anExportersDeliveryDoesNotPassForTheImportersOwnMessage(String shown, boolean stored) {
         storeImported();
         InternalClient exporter = in(one, "A").internalClient(ConnectionKind.JETSTREAM);
-        exporter.offer(Authority.DATA, Recipient.ANY, "ev.a", shown, null, EMPTY, EMPTY);
+        exporter.offer(Authority.DATA, Recipient.ANY, "ev.a", shown, null, EMPTY, ByteBuffer.wrap(EMPTY));
         exporter.flush();
         assertThat(heard).hasSize(stored ? 1 : 0);
     }

@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
 /** An account on one loop: its limits as that loop knows them, its way to clients, and its quotas. Owned by the loop. */
@@ -79,7 +80,7 @@ public final class AccountContext {
             String subject,
             String reply,
             byte[] headers,
-            byte[] payload) {
+            ByteBuffer payload) {
         if (client == null) {
             return Outcome.NO_RECEIVER;
         }

@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import java.nio.ByteBuffer;
 
 /**
  * Sends the watchers and other ordered push consumers of a superseded stream to its successor, which has no copy of them.
@@ -39,8 +40,8 @@ final class OrderedReaders {
             String names = Subjects.fromUtf8(context.streamName(consumer) + "." + consumer.name());
             String reply = "$JS.ACK.%s.1.%d.%d.%d.0"
                     .formatted(names, last + 1, gap, context.loop().now());
-            tell = () ->
-                    context.account().deliver(authority, recipient, route, route, reply, Headers.NONE, Headers.NONE);
+            tell = () -> context.account()
+                    .deliver(authority, recipient, route, route, reply, Headers.NONE, ByteBuffer.allocate(0));
         } else {
             // An application may read such a consumer without a client's checks, so it must get no made-up message.
             byte[] heartbeat = Headers.status(

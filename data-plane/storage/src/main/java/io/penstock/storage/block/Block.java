@@ -1,5 +1,6 @@
 package io.penstock.storage.block;
 
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StoredMessage;
 import java.util.Arrays;
 
@@ -38,6 +39,10 @@ public abstract class Block {
     public abstract long timestampAt(int ordinal);
 
     public abstract StoredMessage messageAt(int ordinal);
+
+    protected MessageView viewAt(int ordinal) {
+        return MessageView.of(messageAt(ordinal));
+    }
 
     /** The record's time. Unlike {@link #timestampAt}, it throws for a damaged record. */
     protected long verifiedTimestampAt(int ordinal) {

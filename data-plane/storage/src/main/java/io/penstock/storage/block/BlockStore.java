@@ -1,6 +1,7 @@
 package io.penstock.storage.block;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
@@ -156,6 +157,13 @@ public abstract class BlockStore implements StreamStore {
         Block block = blockOf(sequence);
         int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
         return ordinal < 0 ? null : block.messageAt(ordinal);
+    }
+
+    @Override
+    public MessageView view(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal < 0 ? null : block.viewAt(ordinal);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.penstock.storage.file;
 
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.block.Block;
@@ -34,7 +35,7 @@ sealed class FileBlock extends Block permits HollowBlock {
     static final int MOST_INDEX_BYTES = 1536 << 10;
 
     /** A record above this size goes between its array and the file without a buffer. */
-    private static final int LARGE_RECORD = ReadWindows.WINDOW_BYTES;
+    private static final int LARGE_RECORD = 128 << 10;
 
     /** Heap of this object and its two paths, roughly. */
     private static final int OBJECT_BYTES = 640;
@@ -461,6 +462,20 @@ sealed class FileBlock extends Block permits HollowBlock {
         // After a crash the file may have an erasure that the log has yet to bring again.
         String subject = RecordFormat.erased(bytes, at) ? subjectAt(ordinal) : null;
         return subject == null ? RecordFormat.message(bytes, at) : RecordFormat.message(bytes, at, subject);
+    }
+
+    @Override
+    protected MessageView viewAt(int ordinal) {
+        int position = position(ordinal);
+        int size = endOf(ordinal) - position;
+        if ((tail != null && tail.holds(position)) || !context.windows.has(this, position, size)) {
+            return MessageView.of(messageAt(ordinal));
+        }
+        int at = requireSound(ordinal, read(ordinal, position, size));
+        byte[] bytes = context.windows.lend();
+        return bytes == null || RecordFormat.erased(bytes, at)
+                ? MessageView.of(messageAt(ordinal))
+                : RecordFormat.view(bytes, at);
     }
 
     /** Null when anything is wrong; the ordinary read then tells what. */

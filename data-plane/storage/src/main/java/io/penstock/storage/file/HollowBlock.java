@@ -1,5 +1,6 @@
 package io.penstock.storage.file;
 
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.cache.CachedPages;
@@ -41,6 +42,11 @@ final class HollowBlock extends FileBlock {
     @Override
     public StoredMessage messageAt(int ordinal) {
         return store.archived.load(sequenceAt(ordinal));
+    }
+
+    @Override
+    protected MessageView viewAt(int ordinal) {
+        return MessageView.of(messageAt(ordinal));
     }
 
     /** Null when the message is cached or not held. */

@@ -117,9 +117,9 @@ final class Prefetch implements Runnable {
         if (index instanceof PagedIndex paged) {
             paged.cacheRecords(first, behind);
         }
-        byte[] bytes = new byte[end - start];
-        file.readFully(ByteBuffer.wrap(bytes), start);
-        context.windows.prefetched.add(new Prefetched.Piece(block, version, start, bytes));
+        byte[] bytes = context.windows.prefetched.buffer(end - start);
+        file.readFully(ByteBuffer.wrap(bytes, 0, end - start), start);
+        context.windows.prefetched.add(block, version, start, end, bytes);
         return position(behind) == end ? behind : Math.max(first + 1, behind - 1);
     }
 

@@ -8,16 +8,15 @@ final class Prefetched {
     /** The newest piece stays even when it is larger. */
     private static final int MOST_BYTES = 2 << 20;
 
-    private static final int MOST_PIECES = 64;
+    /** A piece is dropped after this many later ones. Otherwise readers that have left would keep {@link #hasRoom} false. */
+    private static final int MOST_LATER_PIECES = 64;
 
-    /** @param version of the block when the read was asked for */
-    record Piece(FileBlock block, int version, int start, byte[] bytes) {
+    private static final int MOST_SPARES = 4;
+
+    record Piece(long number, FileBlock block, int version, int start, int end, byte[] bytes) {
         /** Loop only, which owns the block's version. */
         private boolean covers(FileBlock wanted, int position, int length) {
-            return block == wanted
-                    && version == wanted.version
-                    && position >= start
-                    && position + length <= start + bytes.length;
+            return block == wanted && version == wanted.version && position >= start && position + length <= end;
         }
     }
 
@@ -27,10 +26,36 @@ final class Prefetched {
     /** Written under the lock; read without it, so that a directory that never prefetches never locks. */
     private volatile long bytes;
 
-    synchronized void add(Piece piece) {
-        pieces.add(piece);
-        long sum = bytes + piece.bytes.length;
-        while ((sum > MOST_BYTES || pieces.size() > MOST_PIECES) && pieces.size() > 1) {
+    /** Guarded by this. */
+    private long added;
+
+    /** Arrays of a window's size that nobody uses. Guarded by this. */
+    private final ArrayDeque<byte[]> spares = new ArrayDeque<>();
+
+    /** An array for a piece of this length. It has a window's size if the piece fits one, and may hold earlier bytes. */
+    byte[] buffer(int length) {
+        byte[] spare = length <= ReadWindows.WINDOW_BYTES ? takeSpare() : null;
+        return spare != null ? spare : new byte[Math.max(length, ReadWindows.WINDOW_BYTES)];
+    }
+
+    private synchronized byte[] takeSpare() {
+        return spares.pollLast();
+    }
+
+    synchronized void recycle(byte[] window) {
+        if (spares.size() < MOST_SPARES) {
+            spares.add(window);
+        }
+    }
+
+    /**
+     * @param version of the block when the read was asked for
+     * @param buffer from {@link #buffer}
+     */
+    synchronized void add(FileBlock block, int version, int start, int end, byte[] buffer) {
+        pieces.add(new Piece(++added, block, version, start, end, buffer));
+        long sum = bytes + buffer.length;
+        while ((sum > MOST_BYTES || added - pieces.element().number > MOST_LATER_PIECES) && pieces.size() > 1) {
             sum -= pieces.remove().bytes.length;
         }
         bytes = sum;

@@ -14,7 +14,9 @@ import java.util.List;
  * consumer that will go on: they fetch a whole window. Owned by the loop, but for {@link #prefetched}.
  */
 final class ReadWindows {
-    static final int WINDOW_BYTES = 128 << 10;
+    /** A window holds an object's chunk of 128 KiB with its record's head. */
+    static final int WINDOW_BYTES = 129 << 10;
+
     private static final int MOST_WINDOWS = 32;
 
     /** Windows of a directory that do not depend on the node's budget. */
@@ -26,11 +28,15 @@ final class ReadWindows {
     private static final int LARGEST_SCRATCH = 2 * WINDOW_BYTES;
 
     private static final class Window {
-        private final byte[] bytes = new byte[WINDOW_BYTES];
+        private byte[] bytes = new byte[WINDOW_BYTES];
         private FileBlock owner;
         private int start;
         private int length;
         private long used;
+
+        private boolean covers(FileBlock block, int position, int count) {
+            return owner == block && position >= start && position + count <= start + length;
+        }
     }
 
     final Prefetched prefetched = new Prefetched();
@@ -43,6 +49,12 @@ final class ReadWindows {
     /** Where the bytes last asked for are. */
     private byte[] bytes;
 
+    /** The array that is not filled again until another is lent; null for none. */
+    private byte[] lent;
+
+    /** The window of the last read; it is tried first. */
+    private Window last;
+
     ReadWindows(FileHandles handles, Budget budget) {
         this.handles = handles;
         this.budget = budget;
@@ -50,6 +62,12 @@ final class ReadWindows {
 
     byte[] bytes() {
         return bytes;
+    }
+
+    /** As {@link #bytes}, but the array stays unchanged until the next call. Null if that cannot be promised. */
+    byte[] lend() {
+        lent = bytes == scratch ? null : bytes;
+        return lent;
     }
 
     static boolean isReadInOrder(FileBlock block) {
@@ -62,11 +80,13 @@ final class ReadWindows {
     }
 
     private Window find(FileBlock block, int position, int length) {
+        if (last != null && last.covers(block, position, length)) {
+            return last;
+        }
         for (int i = 0; i < windows.size(); i++) {
             Window window = windows.get(i);
-            if (window.owner == block
-                    && position >= window.start
-                    && position + length <= window.start + window.length) {
+            if (window.covers(block, position, length)) {
+                last = window;
                 return window;
             }
         }
@@ -102,10 +122,11 @@ final class ReadWindows {
 
     private int use(Prefetched.Piece piece, int position) {
         bytes = piece.bytes();
-        if (bytes.length <= WINDOW_BYTES) {
+        if (bytes.length == WINDOW_BYTES) {
             Window window = freeWindow();
-            System.arraycopy(bytes, 0, window.bytes, 0, bytes.length);
-            assign(window, piece.block(), piece.start(), bytes.length);
+            prefetched.recycle(window.bytes);
+            window.bytes = bytes;
+            assign(window, piece.block(), piece.start(), piece.end() - piece.start());
         }
         return position - piece.start();
     }
@@ -142,7 +163,7 @@ final class ReadWindows {
     private Window freeWindow() {
         Window oldest = null;
         for (Window window : windows) {
-            if (oldest == null || window.used < oldest.used) {
+            if (window.bytes != lent && (oldest == null || window.used < oldest.used)) {
                 oldest = window;
             }
         }
@@ -174,5 +195,6 @@ final class ReadWindows {
     void release() {
         budget.change(memoryBytes(), 0);
         windows.clear();
+        last = null;
     }
 }

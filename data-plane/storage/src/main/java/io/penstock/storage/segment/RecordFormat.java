@@ -1,5 +1,6 @@
 package io.penstock.storage.segment;
 
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.DiskFile;
@@ -204,6 +205,18 @@ public final class RecordFormat {
                 subject,
                 Bytes.copy(bytes, headers, payload),
                 Arrays.copyOfRange(bytes, payload, at + length(bytes, at)));
+    }
+
+    /** The message, with its payload left in the array. */
+    public static MessageView view(byte[] bytes, int at) {
+        int headers = at + HEADER + subjectLength(bytes, at);
+        int payload = headers + headersLength(bytes, at);
+        return new MessageView(
+                sequence(bytes, at),
+                timestamp(bytes, at),
+                subject(bytes, at),
+                Bytes.copy(bytes, headers, payload),
+                ByteBuffer.wrap(bytes, payload, at + length(bytes, at) - payload));
     }
 
     /** Whether a file begins with an undamaged header that is not this one. */

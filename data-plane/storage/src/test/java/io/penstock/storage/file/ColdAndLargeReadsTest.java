@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StoredMessage;
@@ -20,6 +21,7 @@ import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -106,7 +108,73 @@ class ColdAndLargeReadsTest {
             assertThatThrownBy(() -> store.load(1)).isInstanceOf(ReadFailedException.class);
             disk.allowReads();
             store.prefetch(2).run();
+            assertThatThrownBy(() -> store.view(2)).isInstanceOf(DamagedMessageException.class);
             assertThatThrownBy(() -> store.load(2)).isInstanceOf(DamagedMessageException.class);
+        }
+    }
+
+    private StreamStore reopened(Disk on, Path root, int messages, int size) {
+        try (StreamStore store = open(on, root)) {
+            for (long sequence = 1; sequence <= messages; sequence++) {
+                append(store, sequence, 0, size);
+            }
+            checkpoint(store);
+        }
+        return open(on, root);
+    }
+
+    private static void prefetch(StreamStore store, long sequence) {
+        Runnable task = store.prefetch(sequence);
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    @Test
+    void readersThatHaveLeftDoNotShortenLaterReadsForGood() {
+        try (StreamStore store = reopened(disk, ROOT, 200, 128 << 10)) {
+            for (long abandoned = 1; abandoned <= 10; abandoned++) {
+                prefetch(store, abandoned);
+            }
+            int lastTasks = 0;
+            for (long sequence = 11; sequence <= 200; sequence++) {
+                lastTasks += sequence > 100 && store.prefetch(sequence) != null ? 1 : 0;
+                prefetch(store, sequence);
+                store.view(sequence);
+            }
+            assertThat(lastTasks).isLessThan(75);
+        }
+    }
+
+    @Test
+    void aViewStaysAsItIsWhileOtherMessagesAreLoaded() {
+        int size = 100_000;
+        try (StreamStore store = reopened(disk, ROOT, 100, size)) {
+            prefetch(store, 1);
+            MessageView first = store.view(1);
+            for (long sequence = 2; sequence <= 100; sequence++) {
+                prefetch(store, sequence);
+                assertThat(store.load(sequence).payload()).isEqualTo(payload(sequence, size));
+            }
+            assertThat(first.payload()).isEqualTo(ByteBuffer.wrap(payload(1, size)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16 << 10, 128 << 10})
+    void aReaderInOrderReusesItsBuffers(int size, @TempDir Path root) {
+        int messages = (32 << 20) / size;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (StreamStore store = reopened(FileDisk.INSTANCE, root, messages, size)) {
+            long before = 0;
+            for (long sequence = 1; sequence <= messages; sequence++) {
+                before = sequence == messages / 2 ? threads.getCurrentThreadAllocatedBytes() : before;
+                prefetch(store, sequence);
+                ByteBuffer payload = store.view(sequence).payload();
+                assertThat(payload.remaining()).isEqualTo(size);
+                assertThat(payload.get(payload.limit() - 1)).isEqualTo((byte) sequence);
+            }
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2 << 20);
         }
     }
 

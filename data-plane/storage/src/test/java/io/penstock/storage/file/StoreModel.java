@@ -11,6 +11,7 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,10 @@ final class StoreModel {
                 remote.release();
             }
             assertMessage(TestingUploader.load(store, sequence), messages.get(sequence));
+            if (messages.containsKey(sequence) && store.prefetch(sequence) == null) {
+                assertThat(store.view(sequence).payload())
+                        .isEqualTo(ByteBuffer.wrap(messages.get(sequence).payload()));
+            }
         }
         for (SubjectFilter filter : FILTERS) {
             assertSearches(store, filter, random.nextLong(last + 2));

@@ -11,7 +11,7 @@ import io.penstock.jetstream.state.consumer.DeadLetter;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.jetstream.AckPolicy;
-import io.penstock.storage.StoredMessage;
+import io.penstock.storage.MessageView;
 import java.util.function.Supplier;
 
 /**
@@ -175,7 +175,7 @@ public final class AckProcessor {
     }
 
     /** A message went out for the first time. */
-    public void noteTime(StoredMessage message) {
+    public void noteTime(MessageView message) {
         if (times != null) {
             times.add(message.sequence(), message.timestampNanos());
         }

@@ -21,9 +21,9 @@ import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ReplayPolicy;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.NotCachedException;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +193,7 @@ public final class Delivery {
         if (sequence == 0) {
             return allowance.remains() && atEnd();
         }
-        StoredMessage message = undelivered.advance(live(), allowance) ? cursor.load(sequence) : null;
+        MessageView message = undelivered.advance(live(), allowance) ? cursor.load(sequence) : null;
         if (message == null) {
             return false;
         }
@@ -209,8 +209,8 @@ public final class Delivery {
     }
 
     /** Passes over a message whose key is taken; answers whether to go on. */
-    private boolean passOver(StoredMessage message, Allowance allowance) {
-        allowance.delivered(message.payload().length);
+    private boolean passOver(MessageView message, Allowance allowance) {
+        allowance.delivered(message.payload().remaining());
         acks.passOver(message.sequence(), message.subject());
         undelivered.delivered();
         return true;
@@ -305,14 +305,14 @@ public final class Delivery {
         });
     }
 
-    private boolean send(StoredMessage message, PendingSet.Entry again, Allowance allowance) {
+    private boolean send(MessageView message, PendingSet.Entry again, Allowance allowance) {
         int deliveries = again == null ? 1 : again.deliveries() + 1;
         long pending = Math.max(0, deliveries == 1 ? numPending() - 1 : numPending());
         Outgoing out = Outgoing.of(
                 message, subjectNames, deliveries, live().deliveredConsumer() + 1, pending, config().headersOnly());
         long size = out.size();
         long now = context.loop().steady();
-        allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
+        allowance.delivered(size + (config().headersOnly() ? message.payload().remaining() : 0));
         if (push != null) {
             Outcome outcome = outlet.deliver(push.authority(), push.recipient(), push.subject(), out, deliveries);
             // A mirror or source must not pass over a message.
@@ -361,7 +361,7 @@ public final class Delivery {
      * Goes on behind a message that its receiver must not get. It stays pending if the consumer takes acks. Otherwise it gets
      * no consumer sequence, because an ordered consumer starts again at a gap.
      */
-    private boolean withheld(StoredMessage message, PendingSet.Entry again, long now) {
+    private boolean withheld(MessageView message, PendingSet.Entry again, long now) {
         if (config().ackPolicy() == AckPolicy.NONE) {
             progress.skipTo(message.sequence());
             undelivered.delivered();
@@ -371,7 +371,7 @@ public final class Delivery {
         return true;
     }
 
-    private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
+    private void delivered(MessageView message, PendingSet.Entry again, long now) {
         if (again == null || (again.waiting() && again.streamSequence() == message.sequence())) {
             acks.noteTime(message);
         }

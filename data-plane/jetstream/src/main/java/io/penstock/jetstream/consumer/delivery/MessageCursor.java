@@ -7,9 +7,9 @@ import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.NotCachedException;
 import io.penstock.storage.ReadFailedException;
-import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,15 +97,15 @@ final class MessageCursor {
         return reading || (archive != null && archive.waiting());
     }
 
-    /** A stored message; null when it has to come from the disk or the archive first. */
-    StoredMessage load(long sequence) {
+    /** A stored message, valid until any cursor of this loop loads another; null when it has to come from the disk or the archive first. */
+    MessageView load(long sequence) {
         RedrivenMessage redriven = progress.live().redriven(sequence);
         if (redriven != null) {
-            return redriven.stored();
+            return MessageView.of(redriven.stored());
         }
 
         try {
-            StoredMessage message = loadStored(sequence);
+            MessageView message = loadStored(sequence);
             if (message != null) {
                 release();
             }
@@ -131,10 +131,10 @@ final class MessageCursor {
         wake.run();
     }
 
-    private StoredMessage loadStored(long sequence) {
+    private MessageView loadStored(long sequence) {
         Runnable prefetch = sequence == read ? null : ArchiveFetch.diskRead(context.store(), sequence);
         if (prefetch == null) {
-            return context.store().load(sequence);
+            return context.store().view(sequence);
         }
         reading = true;
         context.shared().coldReads().read(context.account().name(), prefetch, () -> {

@@ -6,14 +6,18 @@ import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
-import io.penstock.storage.StoredMessage;
+import io.penstock.storage.MessageView;
+import java.nio.ByteBuffer;
 
 /**
  * A stored message as a receiver gets it.
  *
  * @param reply where it is acknowledged
+ * @param payload may be in the store's read buffer; see {@link #copy}
  */
-record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
+record Outgoing(String subject, String reply, byte[] headers, ByteBuffer payload) {
+    static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
     /**
      * The message with its ack subject.
      *
@@ -22,7 +26,7 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
      * @param headersOnly leave the payload out and tell its size in a header
      */
     static Outgoing of(
-            StoredMessage message,
+            MessageView message,
             String names,
             int deliveries,
             long consumerSequence,
@@ -33,8 +37,9 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
         if (!headersOnly) {
             return new Outgoing(message.subject(), reply, message.headers(), message.payload());
         }
-        byte[] headers = Headers.append(message.headers(), "Nats-Msg-Size: " + message.payload().length + "\r\n");
-        return new Outgoing(message.subject(), reply, headers, Headers.NONE);
+        byte[] headers = Headers.append(
+                message.headers(), "Nats-Msg-Size: " + message.payload().remaining() + "\r\n");
+        return new Outgoing(message.subject(), reply, headers, EMPTY);
     }
 
     /** The headers of a status message that shows the receiver how far the consumer has come. */
@@ -68,6 +73,13 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
         return new Outgoing(subject, reply, mark.addTo(headers), payload);
     }
 
+    /** The same message with a payload that outlives the next read from the store. */
+    Outgoing copy() {
+        byte[] own = new byte[payload.remaining()];
+        payload.get(payload.position(), own);
+        return new Outgoing(subject, reply, headers, ByteBuffer.wrap(own));
+    }
+
     /** Hands it to the subscribers of {@code route}. */
     Outcome deliver(AccountContext account, Authority authority, long recipient, String route) {
         return account.deliver(authority, recipient, route, subject, reply, headers, payload);
@@ -75,6 +87,6 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
 
     /** What it counts for in limits of bytes. */
     long size() {
-        return (long) subject.length() + reply.length() + headers.length + payload.length;
+        return (long) subject.length() + reply.length() + headers.length + payload.remaining();
     }
 }

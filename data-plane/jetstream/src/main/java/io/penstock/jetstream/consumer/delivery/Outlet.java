@@ -54,7 +54,7 @@ final class Outlet {
         if (!account.hasInterest(route)) {
             return Outcome.NO_RECEIVER;
         }
-        queue(new Item(authority, recipient, route, message, mark));
+        queue(new Item(authority, recipient, route, message.copy(), mark));
         return Outcome.RECEIVED;
     }
 
@@ -73,7 +73,7 @@ final class Outlet {
         if (waitingBytes == 0) {
             account.send(authority, route, reply, headers, Headers.NONE);
         } else {
-            queue(new Item(authority, Recipient.ANY, route, new Outgoing(route, reply, headers, Headers.NONE), null));
+            queue(new Item(authority, Recipient.ANY, route, new Outgoing(route, reply, headers, Outgoing.EMPTY), null));
         }
     }
 
@@ -108,7 +108,9 @@ final class Outlet {
     }
 
     private static long bytes(Item item) {
-        return (long) ITEM_BYTES + item.message.headers().length + item.message.payload().length;
+        return (long) ITEM_BYTES
+                + item.message.headers().length
+                + item.message.payload().remaining();
     }
 
     boolean isFull() {

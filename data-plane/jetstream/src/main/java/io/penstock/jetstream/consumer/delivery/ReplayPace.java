@@ -1,6 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
-import io.penstock.storage.StoredMessage;
+import io.penstock.storage.MessageView;
 
 /**
  * With replay policy original, messages that were there when the consumer began keep the distances in time at which they
@@ -25,7 +25,7 @@ final class ReplayPace {
     }
 
     /** How long this message has to wait, nanoseconds; 0 when it may go. */
-    long delay(StoredMessage message, long now) {
+    long delay(MessageView message, long now) {
         if (message.sequence() > lastOld || previousStored == 0) {
             return 0;
         }
@@ -37,7 +37,7 @@ final class ReplayPace {
     }
 
     /** This message went out. */
-    void sent(StoredMessage message) {
+    void sent(MessageView message) {
         previousStored = message.timestampNanos();
         free = 0;
     }
