@@ -325,6 +325,10 @@ public final class ConsumerLeader {
         }
     }
 
+    boolean hasBacklogBeyond(byte[] pull) {
+        return delivery.hasBacklogBeyond(pull);
+    }
+
     void withdrawPulls(List<WithdrawnPull> into) {
         delivery.withdrawPulls(into);
     }

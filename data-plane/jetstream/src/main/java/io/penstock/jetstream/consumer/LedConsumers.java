@@ -480,6 +480,12 @@ public final class LedConsumers implements StreamEvents {
         return null;
     }
 
+    /** Whether the consumer is active, and has more stored messages to deliver than this pull request can take. */
+    public boolean hasBacklogBeyond(String name, byte[] pull) {
+        ConsumerLeader leader = active.get(name);
+        return leader != null && leader.hasBacklogBeyond(pull);
+    }
+
     /** Takes a pull request for a consumer that {@link #get} finds. */
     public void pull(String stream, String name, String reply, long recipient, Resent resent, byte[] body) {
         if (!serving) {

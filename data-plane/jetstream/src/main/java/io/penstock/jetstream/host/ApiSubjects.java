@@ -112,6 +112,13 @@ public final class ApiSubjects {
         return isDirectGet(subject) || subject.startsWith("CONSUMER.MSG.", API.length());
     }
 
+    /** The consumer that a pull request is for; null for any other request. */
+    static String pulledConsumer(String subject) {
+        return subject.startsWith("CONSUMER.MSG.NEXT.", API.length())
+                ? Subjects.toUtf8(subject.substring(subject.lastIndexOf('.') + 1))
+                : null;
+    }
+
     static boolean isDirectGet(String subject) {
         return subject.startsWith("DIRECT.", API.length());
     }

@@ -1,10 +1,12 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.broker.internal.Resent;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.OnLoop;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.AccountStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.RetentionPolicy;
@@ -40,6 +42,7 @@ public final class RequestRouter {
     private final ApiQueue queue;
     private final AtomicBoolean draining = new AtomicBoolean();
     private int waitingCost;
+    private int waitingResent;
     private int pauses;
     private int sliced;
     private int parked;
@@ -149,7 +152,9 @@ public final class RequestRouter {
         }
         String name = ApiSubjects.leaderOf(call.subject());
         StreamLeader stream = name == null ? null : streams.stream(name);
-        if (stream != null && stream.machine().config().retention() != RetentionPolicy.LIMITS) {
+        if (stream != null && skipsWrites(stream, call)) {
+            answer(call);
+        } else if (stream != null && stream.machine().config().retention() != RetentionPolicy.LIMITS) {
             afterAcks(stream, call);
         } else if (stream != null) {
             stream.afterPending(waiting(call));
@@ -158,6 +163,22 @@ public final class RequestRouter {
         } else {
             answer(call);
         }
+    }
+
+    /**
+     * Whether a pull is filled from messages that are already stored. Waiting for the log would then only limit its
+     * consumer to a few batches in each round trip. A resent pull may cancel others, so it keeps its place among them.
+     */
+    private boolean skipsWrites(StreamLeader stream, ApiCall call) {
+        String consumer = ApiSubjects.pulledConsumer(call.subject());
+        return consumer != null
+                && waitingResent == 0
+                && !isResent(call)
+                && stream.ledConsumers().hasBacklogBeyond(consumer, call.body());
+    }
+
+    private static boolean isResent(ApiCall call) {
+        return Headers.value(call.headers(), Resent.HEADER) != null;
     }
 
     /** For a stream whose messages go when the log has their acks. */
@@ -188,10 +209,13 @@ public final class RequestRouter {
     /** Counts a request as waiting for the log, until the returned action answers it. */
     private Runnable waiting(ApiCall call) {
         int cost = ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST;
+        int resent = isResent(call) ? 1 : 0;
         waitingCost += cost;
+        waitingResent += resent;
         return () -> {
             boolean wasBlocked = blocked();
             waitingCost -= cost;
+            waitingResent -= resent;
             if (wasBlocked) {
                 wake();
             }

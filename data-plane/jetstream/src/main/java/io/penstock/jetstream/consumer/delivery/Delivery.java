@@ -2,6 +2,7 @@ package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.Outcome;
+import io.penstock.broker.internal.PullBody;
 import io.penstock.broker.internal.Resent;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.EgressPace;
@@ -20,6 +21,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import io.penstock.storage.MessageView;
 import io.penstock.storage.NotCachedException;
@@ -462,6 +464,16 @@ public final class Delivery {
         } else {
             pulls.dropDead(context.loop().steady());
             context.refusePull(reply, refusal);
+        }
+    }
+
+    /** Whether undelivered messages remain after this request and, if they are as large, those that wait. */
+    public boolean hasBacklogBeyond(byte[] pull) {
+        try {
+            return pulls != null
+                    && undelivered.ifKnown() > Math.max(1, PullBody.parse(pull).batch()) * (pulls.size() + 1L);
+        } catch (InvalidJsonException _) {
+            return false;
         }
     }
 

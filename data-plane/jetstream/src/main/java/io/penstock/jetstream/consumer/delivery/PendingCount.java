@@ -98,6 +98,11 @@ public final class PendingCount {
         countedTo = to;
     }
 
+    /** The count, or 0 while it is not complete. */
+    long ifKnown() {
+        return countedTo == COMPLETE ? count : 0;
+    }
+
     /** The count, which is completed now if need be. */
     public long of(ConsumerState consumer) {
         if (countedTo != COMPLETE) {
