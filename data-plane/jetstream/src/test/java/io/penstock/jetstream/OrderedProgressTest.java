@@ -4,14 +4,14 @@ import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingSimNode.Message;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The progress of an ordered consumer is logged once a second, and that of any other consumer with each batch. */
+/** An ordered consumer's progress is logged seldom while it keeps delivering, and soon after it pauses. */
 class OrderedProgressTest {
-    private static final int BATCHES = 10;
+    private static final long MILLISECOND = SECOND / 1000;
+    private static final int MESSAGES = 250;
     private static final String ORDERED = "\"mem_storage\":true,\"num_replicas\":1";
     private static final String CONSUMER = """
             {"stream_name":"S","config":{"name":"c","ack_policy":"none","inactive_threshold":300000000000,%s}}""";
@@ -22,26 +22,21 @@ class OrderedProgressTest {
         nodes.create("S", "\"subjects\":[\"s\"]");
         assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(consumer))))
                 .isZero();
-        for (int i = 1; i <= BATCHES + 1; i++) {
-            nodes.publish("s", "m" + i, "id" + i);
+        for (int i = 1; i <= MESSAGES; i++) {
+            nodes.send("s", null, "m" + i);
         }
         nodes.cluster.run(SECOND);
     }
 
-    private List<Message> fetch() {
-        TestingSimCluster.Inbox box = nodes.pull("S", "c", "1");
-        nodes.cluster.run(SECOND / 20);
-        return box.messages;
-    }
-
-    private void readBatches() {
-        for (int i = 1; i <= BATCHES; i++) {
-            assertThat(fetch()).extracting(Message::payload).containsExactly("m" + i);
+    /** Pulls a message every 5 ms, and returns how many entries that added to the log. */
+    private long read(int batches) {
+        long before = nodes.leader().log.appliedIndex();
+        for (int i = 1; i <= batches; i++) {
+            TestingSimCluster.Inbox box = nodes.pull("S", "c", "1");
+            nodes.cluster.run(5 * MILLISECOND);
+            assertThat(box.messages).extracting(Message::payload).containsExactly("m" + i);
         }
-    }
-
-    private long entries() {
-        return nodes.leader().log.appliedIndex();
+        return nodes.leader().log.appliedIndex() - before;
     }
 
     private void killLeader() {
@@ -51,30 +46,29 @@ class OrderedProgressTest {
     }
 
     private void assertNextIs(int sequence) {
-        assertThat(fetch())
-                .singleElement()
-                .extracting(Message::reply)
-                .asString()
+        assertThat(nodes.pull("S", "c", "1").await(SECOND).reply())
                 .startsWith("$JS.ACK.S.c.1.%d.%d.".formatted(sequence, sequence));
     }
 
     @Test
-    void batchesShareOneEntryFromWhichTheNextLeaderGoesOn() {
+    void aReplayCostsOneEntryASecond() {
         create(ORDERED);
-        long before = entries();
-        readBatches();
-        assertThat(entries()).isEqualTo(before);
+        assertThat(read(MESSAGES)).isOne();
+    }
 
-        nodes.cluster.run(SECOND);
-        assertThat(entries()).isEqualTo(before + 1);
+    @Test
+    void aReaderThatHasPausedGoesOnAtTheNextLeaderWithoutARepeat() {
+        create(ORDERED);
+        read(20);
+        nodes.cluster.run(50 * MILLISECOND);
         killLeader();
-        assertNextIs(BATCHES + 1);
+        assertNextIs(21);
     }
 
     @Test
     void aDeliveryThatTheNextLeaderRepeatsShowsItsOldConsumerSequence() {
         create(ORDERED);
-        readBatches();
+        read(20);
         killLeader();
         assertNextIs(1);
     }
@@ -82,34 +76,33 @@ class OrderedProgressTest {
     @Test
     void aPlannedTransferRepeatsNothing() {
         create(ORDERED);
-        readBatches();
+        read(20);
         String before = nodes.leader().name;
         var _ = nodes.leader().engine.transferLeadership(nodes.follower());
         nodes.cluster.run(SECOND / 4);
         assertThat(nodes.awaitLeader().name).isNotEqualTo(before);
-        assertNextIs(BATCHES + 1);
+        assertNextIs(21);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"num_replicas\":1", "\"mem_storage\":true", ORDERED + ",\"durable_name\":\"c\""})
-    void otherConsumersRepeatNothingAfterAMoment(String consumer) {
+    void otherConsumersAreLoggedWhileTheyDeliver(String consumer) {
         create(consumer);
-        readBatches();
-        killLeader();
-        assertNextIs(BATCHES + 1);
+        assertThat(read(20)).isGreaterThan(3);
     }
 
     @Test
-    void anInterestStreamRemovesWhatAnOrderedConsumerGotAtOnce() {
+    void anInterestStreamRemovesMessagesWhileAnOrderedConsumerDelivers() {
         TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", "\"subjects\":[\"s\"],\"retention\":\"interest\"");
         node.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(ORDERED));
-        node.publish("s", "m");
-        assertThat(node.payloads("S")).containsExactly("m");
-
-        node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "1");
-        node.loop.advance(SECOND / 20);
-
-        assertThat(node.payloads("S")).isEmpty();
+        for (int i = 1; i <= 20; i++) {
+            node.publish("s", "m" + i);
+        }
+        for (int i = 1; i <= 20; i++) {
+            node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", node.inbox().subject, "1");
+            node.loop.advance(5 * MILLISECOND);
+        }
+        assertThat(node.payloads("S")).hasSizeLessThan(5);
     }
 }

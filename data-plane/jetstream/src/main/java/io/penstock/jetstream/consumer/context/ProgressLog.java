@@ -12,8 +12,8 @@ public final class ProgressLog {
     /** How long progress nobody waits for may stay out of the log. */
     private static final long LAZY_NANOS = 10_000_000L;
 
-    /** The same for an ordered consumer. Its client creates it again if the next leader repeats a message. */
-    private static final long ORDERED_NANOS = 1_000_000_000L;
+    /** That wait is repeated so often, a second in all, while only ordered consumers have progress and keep delivering. */
+    private static final int MAX_WAITS = 100;
 
     private final GroupLoop loop;
 
@@ -23,7 +23,6 @@ public final class ProgressLog {
     private final LinkedHashSet<ProgressWriter> unlogged = new LinkedHashSet<>();
     private boolean urgent;
     private GroupLoop.Timer timer;
-    private long timerNanos;
 
     public ProgressLog(GroupLoop loop, Runnable soon) {
         this.loop = loop;
@@ -34,25 +33,28 @@ public final class ProgressLog {
     public void of(ProgressWriter consumer, boolean waitedFor) {
         unlogged.add(consumer);
         urgent |= waitedFor;
-        long delay = consumer.isOrdered() ? ORDERED_NANOS : LAZY_NANOS;
         if (waitedFor) {
             soon.run();
-        } else if (timer == null || delay < timerNanos) {
-            cancelTimer();
-            timerNanos = delay;
-            timer = loop.schedule(delay, () -> {
-                timer = null;
-                urgent = true;
-                soon.run();
-            });
+        } else if (timer == null) {
+            await(MAX_WAITS);
         }
     }
 
-    private void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+    private void await(int waits) {
+        timer = loop.schedule(LAZY_NANOS, () -> {
+            if (waits > 1 && onlyReplays()) {
+                await(waits - 1);
+            } else {
+                timer = null;
+                urgent = true;
+                soon.run();
+            }
+        });
+    }
+
+    private boolean onlyReplays() {
+        return !unlogged.isEmpty()
+                && unlogged.stream().allMatch(consumer -> consumer.isOrdered() && consumer.deliveredWithin(LAZY_NANOS));
     }
 
     /** Whether it is time to put it into the log. */
@@ -75,7 +77,10 @@ public final class ProgressLog {
         if (unlogged.isEmpty() || !writable) {
             return;
         }
-        cancelTimer();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
         ProgressWriter[] now = unlogged.toArray(ProgressWriter[]::new);
         unlogged.clear();
         for (ProgressWriter consumer : now) {

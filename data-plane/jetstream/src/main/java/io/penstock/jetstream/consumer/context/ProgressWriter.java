@@ -316,6 +316,10 @@ public final class ProgressWriter {
                 && context.machine().config().retention() == RetentionPolicy.LIMITS;
     }
 
+    boolean deliveredWithin(long nanos) {
+        return context.loop().now() - live.deliveredAt() < nanos;
+    }
+
     boolean isOf(StreamMachine stream) {
         return context.machine().equals(stream);
     }

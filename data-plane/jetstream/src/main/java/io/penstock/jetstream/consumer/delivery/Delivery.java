@@ -360,7 +360,7 @@ public final class Delivery {
     }
 
     /**
-     * Goes on behind a message that its receiver must not get. It stays pending if the consumer takes acks. Otherwise it gets
+     * Skips a message that its receiver may not read. It stays pending if the consumer takes acks. Otherwise it gets
      * no consumer sequence, because an ordered consumer starts again at a gap.
      */
     private boolean withheld(MessageView message, PendingSet.Entry again, long now) {
