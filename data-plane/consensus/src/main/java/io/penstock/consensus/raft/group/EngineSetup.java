@@ -43,8 +43,6 @@ public final class EngineSetup {
         if (ByteBufferCollector.allocateByRecyclers(1).recycle()) {
             throw new IllegalStateException("SOFAJRaft reuses its buffers: it was loaded before it was configured");
         }
-        // Protobuf would warn of SOFAJRaft's old generated code, which parses only what admitted nodes send.
-        System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         loadWithoutItsSignalHandler();
         TransferAbort.verify();
         EngineLog.verify();
