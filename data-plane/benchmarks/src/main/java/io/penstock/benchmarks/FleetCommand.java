@@ -133,6 +133,11 @@ final class FleetCommand implements Callable<Integer> {
     private int heavyBytes;
 
     @Option(
+            names = "--replay",
+            description = "Until the kill, another account replays 100,000 messages of 1 KiB again and again.")
+    private boolean replay;
+
+    @Option(
             names = "--slow-sync",
             paramLabel = "MS",
             defaultValue = "0",
@@ -148,9 +153,7 @@ final class FleetCommand implements Callable<Integer> {
     @Option(names = "--checkout", paramLabel = "FOLDER", description = "The built checkout whose stack is started.")
     private Path checkout;
 
-    /** Not needed here, but scripts/bench.sh gives it to every benchmark. */
-    @Option(names = "--nats", hidden = true)
-    @SuppressWarnings("unused")
+    @Option(names = "--nats", paramLabel = "FILE", description = "The nats CLI.")
     private Path cli;
 
     private final List<Row> rows = new ArrayList<>();
@@ -199,6 +202,7 @@ final class FleetCommand implements Callable<Integer> {
         requireRange("--heavy", heavyMib, 0, MAX_HEAVY_MIB);
         requireRange("--heavy-size", heavyBytes, 1, MAX_HEAVY_BYTES);
         requireRange("--slow-sync", syncMillis, 0, MAX_SYNC_MILLIS);
+        require(!replay || cli != null, "--replay needs --nats");
         require(
                 rate * (warmUpSeconds + seconds) <= MAX_MESSAGES,
                 "a run can have " + MAX_MESSAGES + " messages; lower --rate, --warm-up or --seconds");
@@ -270,8 +274,9 @@ final class FleetCommand implements Callable<Integer> {
     private FleetRun.Result measure(String side, int count, SlowDisk disk) throws IOException, InterruptedException {
         System.err.printf("%s with %,d tenants%n", side, count);
         try (FleetNodes nodes = start(side, count, disk)) {
-            FleetRun run =
-                    new FleetRun(nodes, new FleetRun.Shape(count, rate, warmUpSeconds, seconds, heavyMib, heavyBytes));
+            FleetRun run = new FleetRun(
+                    nodes,
+                    new FleetRun.Shape(count, rate, warmUpSeconds, seconds, heavyMib, heavyBytes, replay ? cli : null));
             long begin = System.nanoTime();
             run.createTenants();
             System.err.printf(

@@ -10,6 +10,7 @@ import io.penstock.benchmarks.fleet.Outcomes.Range;
 import io.penstock.benchmarks.latency.Usage;
 import io.penstock.benchmarks.process.DiskWrites;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +36,15 @@ final class FleetRun {
 
     private static final double MIB = 1 << 20;
 
+    /** @param replayCli the nats CLI if another account replays a stream, else null */
     record Shape(
-            int tenants, int rate, int warmUpSeconds, int seconds, double heavyMibPerSecond, int heavyMessageBytes) {}
+            int tenants,
+            int rate,
+            int warmUpSeconds,
+            int seconds,
+            double heavyMibPerSecond,
+            int heavyMessageBytes,
+            Path replayCli) {}
 
     /** Of the measured time. The disk's figures are NaN if the store has no block device. */
     record Costs(Usage usage, double diskOperationsPerSecond, double diskMibPerSecond, double heavyMibPerSecond) {}
@@ -111,13 +119,17 @@ final class FleetRun {
         try (Load load = new Load(shape.rate());
                 ApiConnection connection =
                         ApiConnection.open(survivor, nodes.users().getLast());
-                SteadyWriter heavy = startHeavyWriter(connection)) {
+                SteadyWriter heavy = startHeavyWriter(connection);
+                Replays replays = startReplays(connection, survivor)) {
             load.start(ports, nodes.users(), leaders);
             Outcomes outcomes = load.outcomes();
             int first = shape.rate() * shape.warmUpSeconds();
             Range measured = new Range(first, first + shape.rate() * shape.seconds());
             Period.elapse(Duration.ofSeconds(shape.warmUpSeconds()).minusNanos(load.now()));
             Costs costs = costs(heavy);
+            if (replays != null) {
+                System.err.printf("  replayed %.0f MiB/s%n", replays.finish() / MIB);
+            }
             // The kill must not delay a measured message.
             await(load, BEFORE_KILL_SECONDS, () -> outcomes.complete(measured));
 
@@ -164,6 +176,12 @@ final class FleetRun {
         }
         new Api(connection).create(Api.stream("HEAVY", HEAVY).put("max_bytes", HEAVY_STREAM_BYTES));
         return new SteadyWriter(connection, _ -> HEAVY, shape.heavyMessageBytes(), shape.heavyMibPerSecond() * MIB);
+    }
+
+    /** Null if the shape has none. */
+    private Replays startReplays(ApiConnection connection, int port) throws IOException, InterruptedException {
+        String url = "nats://%1$s:%1$s@127.0.0.1:%2$d".formatted(nodes.users().getLast(), port);
+        return shape.replayCli() == null ? null : new Replays(connection, shape.replayCli(), url);
     }
 
     /** Lets the measured time pass. */
