@@ -484,9 +484,6 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public byte[] payload() {
-        if (content.payloadInArray() != null) {
-            return content.payloadInArray().toArray();
-        }
         byte[] copy = new byte[payloadLength()];
         copyPayload(copy, 0);
         return copy;

@@ -2,7 +2,6 @@ package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /** A range of an array that belongs to somebody else. It is reused for message after message, on one thread. */
 public final class Slice {
@@ -77,7 +76,9 @@ public final class Slice {
     }
 
     public byte[] toArray() {
-        return length == 0 ? NONE : Arrays.copyOfRange(bytes, offset, offset + length);
+        byte[] copy = new byte[length];
+        copyTo(copy, 0);
+        return copy;
     }
 
     /** The range with one character for each byte. */
