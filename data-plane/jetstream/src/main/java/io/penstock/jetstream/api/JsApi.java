@@ -3,6 +3,7 @@ package io.penstock.jetstream.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.consumer.ConsumerChanges;
+import io.penstock.jetstream.api.consumer.ConsumerCreation;
 import io.penstock.jetstream.api.consumer.ConsumerRequests;
 import io.penstock.jetstream.api.consumer.LetterService;
 import io.penstock.jetstream.api.consumer.RedriveRequests;
@@ -59,6 +60,7 @@ public final class JsApi implements ApiHandler {
     private final StatusRequests statuses;
     private final PurgeRequests purges;
     private final ConsumerRequests consumers;
+    private final ConsumerCreation consumerCreation;
     private final ConsumerChanges consumerChanges;
     private final SharedStreams shared;
     private final RedriveRequests redrives = new RedriveRequests();
@@ -74,8 +76,9 @@ public final class JsApi implements ApiHandler {
         statuses = new StatusRequests(options);
         purges = new PurgeRequests(options);
         consumers = new ConsumerRequests(options);
+        consumerCreation = new ConsumerCreation(options);
         consumerChanges = new ConsumerChanges(options);
-        shared = new SharedStreams(consumerChanges);
+        shared = new SharedStreams(consumerCreation);
         messages = new MessageRequests(options);
         direct = new DirectGet(options);
         leaders = new LeaderRequests(options);
@@ -282,7 +285,7 @@ public final class JsApi implements ApiHandler {
         switch (verb) {
             case "NAMES" -> consumers.names(call, require(tokens.length == 5, name));
             case "LIST" -> consumers.list(call, require(tokens.length == 5, name));
-            case "CREATE", "DURABLE" -> consumerChanges.create(call, tokens);
+            case "CREATE", "DURABLE" -> consumerCreation.create(call, tokens);
             case "SHARED" -> shared.handle(call, tokens);
             case "MSG" -> {
                 if (tokens.length != 7 || !tokens[4].equals("NEXT")) {

@@ -33,10 +33,10 @@ public final class SharedStreams {
     private static final int SHARE = 5;
     private static final int VERB = 6;
 
-    private final ConsumerChanges changes;
+    private final ConsumerCreation creation;
 
-    public SharedStreams(ConsumerChanges changes) {
-        this.changes = changes;
+    public SharedStreams(ConsumerCreation creation) {
+        this.creation = creation;
     }
 
     public void handle(ApiCall call, String[] tokens) throws InvalidJsonException {
@@ -85,7 +85,7 @@ public final class SharedStreams {
         String subject = "$JS.API.CONSUMER.CREATE." + tokens[STREAM] + "." + name;
         byte[] body = JetStreamJson.write(new Requests.ConsumerCreate(
                 call.askedName(stream.name()), readOnly(asked), ConsumerAction.CREATE, false));
-        changes.create(
+        creation.create(
                 new ApiCall(call.account(), subject, call.reply(), call.headers(), body, call.origin(), call.heard())
                         .redirected(subject, call.formerName()),
                 subject.split("\\."));
