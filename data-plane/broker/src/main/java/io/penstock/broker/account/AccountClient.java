@@ -106,8 +106,7 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean publish(Authority authority, String subject, String reply, byte[] headers, byte[] payload) {
-        return send(authority, Recipient.ANY, subject, subject, reply, headers, payload, Content::set, Router::route)
-                == Outcome.RECEIVED;
+        return publish(authority, subject, subject, reply, headers, payload);
     }
 
     @Override
@@ -117,16 +116,12 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        return send(
-                        Authority.REPLY,
-                        Recipient.ANY,
-                        route,
-                        subject,
-                        reply,
-                        headers,
-                        payload,
-                        Content::set,
-                        Router::route)
+        return publish(Authority.REPLY, route, subject, reply, headers, payload);
+    }
+
+    private boolean publish(
+            Authority authority, String route, String subject, String reply, byte[] headers, byte[] payload) {
+        return send(authority, Recipient.ANY, route, subject, reply, headers, payload, Content::set, Router::route)
                 == Outcome.RECEIVED;
     }
 

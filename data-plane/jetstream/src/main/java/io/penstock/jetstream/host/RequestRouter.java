@@ -178,7 +178,8 @@ public final class RequestRouter {
     }
 
     private static boolean isResent(ApiCall call) {
-        return Headers.value(call.headers(), Resent.HEADER) != null;
+        return ApiSubjects.asksForMessages(call.subject())
+                && Resent.parse(Headers.value(call.headers(), Resent.HEADER)) != Resent.NO;
     }
 
     /** For a stream whose messages go when the log has their acks. */

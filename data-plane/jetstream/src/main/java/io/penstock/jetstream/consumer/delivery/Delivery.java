@@ -467,7 +467,7 @@ public final class Delivery {
         }
     }
 
-    /** Whether undelivered messages remain after this request and, if they are as large, those that wait. */
+    /** Whether the backlog is larger than this request and the waiting ones together. Each counts with this request's batch. */
     public boolean hasBacklogBeyond(byte[] pull) {
         try {
             return pulls != null
