@@ -3,7 +3,8 @@ import { AckPolicy, jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { connect } from './connect.mjs';
 
-const ROUTINE = ['next', 'heartbeat', 'discard'];
+// An ordered consumer starts again if its last message came within a second before the kill.
+const ROUTINE = ['next', 'heartbeat', 'discard', 'reset', 'ordered_consumer_recreated'];
 const PULL_EXPIRED = 408;
 
 const nc = await connect();

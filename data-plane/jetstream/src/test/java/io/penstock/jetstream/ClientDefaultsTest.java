@@ -118,6 +118,26 @@ class ClientDefaultsTest {
         assertThat(consumer("I", "next", ORDERED)).isEqualTo(10026);
     }
 
+    @ParameterizedTest
+    @CsvSource({"-1,K", "-1,OTHER", "1,OTHER"})
+    void aWatcherThatStartsAgainAtALimitGetsThePlaceOfItsOldConsumer(int ownLimit, String others) {
+        stream("K", "'max_consumers':" + ownLimit);
+        stream("OTHER", "");
+        var old = cluster.router.client("outside").subscribe("old", _ -> {});
+        consumer("K", "old", ORDERED + ",'deliver_subject':'old'");
+        for (int i = 1; i < (ownLimit < 0 ? CONSUMERS : 0); i++) {
+            assertThat(consumer(others, "d" + i, "'durable_name':'d" + i + "'")).isZero();
+        }
+        String again = ORDERED + ",'deliver_subject':'new','deliver_policy':'by_start_sequence','opt_start_seq':1";
+        assertThat(consumer("K", "new", again)).isEqualTo(10026);
+
+        old.close();
+        assertThat(consumer("K", "new", again)).isZero();
+        assertThat(cluster.api("CONSUMER.NAMES.K", "").toString())
+                .contains("new")
+                .doesNotContain("old");
+    }
+
     @Test
     void aRefusedPlacementNamesTheCure() {
         String pinned = "\"placement\":{\"tags\":[\"node:n1\"]}";

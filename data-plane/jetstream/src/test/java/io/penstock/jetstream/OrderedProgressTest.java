@@ -3,12 +3,13 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.Resent;
 import io.penstock.jetstream.TestingSimNode.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An ordered consumer's progress is logged seldom while it keeps delivering, and soon after it pauses. */
+/** An ordered consumer's progress is logged once a second, and what a lost leader had not logged harms no client. */
 class OrderedProgressTest {
     private static final long MILLISECOND = SECOND / 1000;
     private static final int MESSAGES = 250;
@@ -28,15 +29,23 @@ class OrderedProgressTest {
         nodes.cluster.run(SECOND);
     }
 
-    /** Pulls a message every 5 ms, and returns how many entries that added to the log. */
     private long read(int batches) {
+        return read(batches, 5);
+    }
+
+    /** Pulls one message at a time, and returns how many entries that added to the log. */
+    private long read(int batches, int pauseMillis) {
         long before = nodes.leader().log.appliedIndex();
         for (int i = 1; i <= batches; i++) {
             TestingSimCluster.Inbox box = nodes.pull("S", "c", "1");
-            nodes.cluster.run(5 * MILLISECOND);
+            nodes.cluster.run(pauseMillis * MILLISECOND);
             assertThat(box.messages).extracting(Message::payload).containsExactly("m" + i);
         }
         return nodes.leader().log.appliedIndex() - before;
+    }
+
+    private Message resendPull(int received) {
+        return nodes.request(SECOND, "$JS.API.CONSUMER.MSG.NEXT.S.c", "7", Resent.RECEIVED_HEADER, "" + received);
     }
 
     private void killLeader() {
@@ -50,19 +59,62 @@ class OrderedProgressTest {
                 .startsWith("$JS.ACK.S.c.1.%d.%d.".formatted(sequence, sequence));
     }
 
-    @Test
-    void aReplayCostsOneEntryASecond() {
+    @ParameterizedTest
+    @ValueSource(ints = {5, 50})
+    void aReplayCostsOneEntryASecond(int pauseMillis) {
         create(ORDERED);
-        assertThat(read(MESSAGES)).isOne();
+        assertThat(read(1250 / pauseMillis, pauseMillis)).isOne();
+    }
+
+    @Test
+    void aWatchAddsNoEntryToAWrite() {
+        TestingSimCluster.Inbox watcher = nodes.inbox();
+        create(ORDERED + ",\"deliver_subject\":\"" + watcher.subject + "\"");
+        nodes.cluster.run(SECOND);
+        long before = nodes.leader().log.appliedIndex();
+        for (int i = 1; i <= 10; i++) {
+            nodes.send("s", null, "live");
+            nodes.cluster.run(200 * MILLISECOND);
+        }
+        assertThat(watcher.messages).hasSize(MESSAGES + 10);
+        assertThat(nodes.leader().log.appliedIndex() - before).isEqualTo(10);
+    }
+
+    @Test
+    void anOrderedConsumerDoesNotDelayTheProgressOfAnother() {
+        create(ORDERED);
+        nodes.createConsumer("S", "worker", "");
+        read(1);
+        long before = nodes.leader().log.appliedIndex();
+        nodes.pull("S", "worker", "1");
+        nodes.cluster.run(50 * MILLISECOND);
+        assertThat(nodes.leader().log.appliedIndex() - before).isOne();
     }
 
     @Test
     void aReaderThatHasPausedGoesOnAtTheNextLeaderWithoutARepeat() {
         create(ORDERED);
         read(20);
-        nodes.cluster.run(50 * MILLISECOND);
+        nodes.cluster.run(SECOND);
         killLeader();
+        assertThat(resendPull(20).payload()).isEqualTo("m21");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {19, 21})
+    void aResentPullThatWouldSkipOrRepeatMessagesTimesOut(int received) {
+        create(ORDERED);
+        read(20);
+        assertThat(resendPull(received).headers())
+                .isEqualTo("NATS/1.0 408 Request Timeout\r\nNats-Pending-Messages: 7\r\nNats-Pending-Bytes: 0\r\n\r\n");
         assertNextIs(21);
+    }
+
+    @Test
+    void aWorkersResentPullIsServedWhateverItHasReceived() {
+        create(ORDERED + ",\"durable_name\":\"c\"");
+        read(20);
+        assertThat(resendPull(3).payload()).isEqualTo("m21");
     }
 
     @Test

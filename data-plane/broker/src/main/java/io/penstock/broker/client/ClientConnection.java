@@ -201,6 +201,11 @@ public final class ClientConnection extends UserConnection {
     }
 
     @Override
+    void subscribed(String subject) {
+        pulls.subscribed(subject);
+    }
+
+    @Override
     void unsubscribed(String sid) {
         pulls.unsubscribed(sid);
         if (trace != null) {

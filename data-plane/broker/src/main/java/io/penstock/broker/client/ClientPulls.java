@@ -56,7 +56,7 @@ final class ClientPulls implements InboxPulls.Streams {
     /** The inboxes that may have lost requests, in the order of their checks. */
     private final SequencedSet<Inbox> waiting = new LinkedHashSet<>(0);
 
-    private final OrderedRestarts restarts = new OrderedRestarts();
+    private final OrderedRestarts restarts;
 
     /** Null while no check is due. */
     private ScheduledFuture<?> timer;
@@ -76,6 +76,7 @@ final class ClientPulls implements InboxPulls.Streams {
     ClientPulls(ClientConnection connection) {
         this.connection = connection;
         this.consumers = new PulledConsumers(connection.memory);
+        this.restarts = new OrderedRestarts(connection.memory::tryCharge, connection.memory::release);
     }
 
     /** Notes a request that is about to be routed. If it is a pull, the message gets its ticket. */
@@ -115,7 +116,6 @@ final class ClientPulls implements InboxPulls.Streams {
         } else {
             PullAction.Status correction = inbox.charged == 0 ? restarts.take(reply, request, inbox.pulls) : null;
             if (correction != null) {
-                connection.memory.release(OrderedRestarts.ENTRY_BYTES);
                 perform(correction);
             }
             message.setPull(inbox.pulls.add(message.route(), reply, request, this));
@@ -137,13 +137,14 @@ final class ClientPulls implements InboxPulls.Streams {
         if (inbox != null) {
             forget(inbox);
             inbox.subscription.account().graph().abandonedPulls().add(inbox.pulls.openReplies(), connection.lane.loop);
-            String subject = inbox.subscription.pattern();
-            if (isJavaScript()
-                    && restarts.mayRestart(subject, inbox.pulls)
-                    && connection.memory.tryCharge(OrderedRestarts.ENTRY_BYTES)) {
-                restarts.add(subject, inbox.pulls);
+            if (isJavaScript()) {
+                restarts.unsubscribed(inbox.subscription.pattern(), inbox.pulls);
             }
         }
+    }
+
+    void subscribed(String subject) {
+        restarts.subscribed(subject);
     }
 
     /** Its transports call themselves nats.js, nats.ws and nats.deno. */
@@ -154,7 +155,7 @@ final class ClientPulls implements InboxPulls.Streams {
     /** The subscriptions have ended. */
     void clear() {
         consumers.clear();
-        connection.memory.release((long) restarts.clear() * OrderedRestarts.ENTRY_BYTES);
+        restarts.clear();
     }
 
     private void forget(Inbox inbox) {
@@ -245,7 +246,7 @@ final class ClientPulls implements InboxPulls.Streams {
         try {
             message.setSubject(pull.subject());
             message.setReply(pull.reply());
-            message.content().set(pull.kind().headers(), pull.body());
+            message.content().set(pull.ticket().withReceived(pull.kind().headers()), pull.body());
             message.setPull(pull.ticket());
             if (!publisher.mayRepeat(message)) {
                 pull.ticket().forget();

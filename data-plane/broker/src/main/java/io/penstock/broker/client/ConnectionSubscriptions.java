@@ -74,6 +74,7 @@ public final class ConnectionSubscriptions {
         sub.setCost(cost);
         bySid.put(sid, sub);
         account.graph().add(sub);
+        connection.subscribed(subject);
         return null;
     }
 

@@ -89,6 +89,8 @@ public abstract class UserConnection extends AccountConnection implements Client
 
     void unsubscribed(String sid) {}
 
+    void subscribed(String subject) {}
+
     /** Called after its subscriptions have ended, when it logs in again. */
     void leftAccount() {}
 

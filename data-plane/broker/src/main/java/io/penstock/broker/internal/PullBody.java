@@ -62,6 +62,11 @@ public final class PullBody {
                 : JetStreamJson.write(request);
     }
 
+    /** The header lines with which a status tells the client what its request will not get. */
+    public static String pendingHeaders(long messages, long bytes) {
+        return "Nats-Pending-Messages: " + messages + "\r\nNats-Pending-Bytes: " + bytes + "\r\n";
+    }
+
     /** Whether a body is JSON. Only such a request has to name a priority group. */
     public static boolean isJson(byte[] body) {
         return new String(body, StandardCharsets.UTF_8).strip().startsWith("{");

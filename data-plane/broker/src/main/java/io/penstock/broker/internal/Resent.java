@@ -13,6 +13,9 @@ public enum Resent {
 
     public static final String HEADER = "Penstock-Resent";
 
+    /** On a request that the client's node sends again: how many of the consumer's deliveries the reply subject has received. */
+    public static final String RECEIVED_HEADER = "Penstock-Received";
+
     /** @param value the header's value, or null */
     public static Resent parse(String value) {
         return switch (value) {

@@ -72,8 +72,6 @@ public final class InboxPulls {
     /** A consume loop never waits for more than its largest request. */
     private Rest largest = new Rest(0, 0);
 
-    private boolean lostALeader;
-
     public InboxPulls(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
@@ -123,10 +121,6 @@ public final class InboxPulls {
         return largest;
     }
 
-    boolean hasLostALeader() {
-        return lostALeader;
-    }
-
     /** Gives a reply subject up, because it also takes the answers to a request that is not counted. */
     public synchronized void forget(String reply) {
         open.removeIf(pull -> pull.reply.equals(reply));
@@ -158,6 +152,7 @@ public final class InboxPulls {
                     return false;
                 }
                 pull.subtract(1, size);
+                pull.received++;
                 break;
             }
         }
@@ -249,7 +244,6 @@ public final class InboxPulls {
     public synchronized void leaderLost(BiPredicate<String, String> which, String node, Streams streams) {
         for (OpenPull pull : open) {
             if (which.test(pull.subject, pull.reply)) {
-                lostALeader = true;
                 pull.leaderLost(node, streams, nanoTime.getAsLong());
             }
         }

@@ -51,6 +51,9 @@ final class OpenPull {
 
     private long bytes;
 
+    /** The deliveries that the client has got. */
+    long received;
+
     /** The node that lost requests last, or null. */
     private String lostAt;
 

@@ -1,5 +1,6 @@
 package io.penstock.broker.pull;
 
+import io.penstock.broker.internal.PullBody;
 import io.penstock.broker.internal.Resent;
 
 /** What a client's node does about a lost pull request. */
@@ -16,9 +17,7 @@ public sealed interface PullAction {
         /** Every client library pulls again after this status. */
         static Status timeout(String reply, long messages, long bytes) {
             return new Status(
-                    reply,
-                    "NATS/1.0 408 Request Timeout\r\nNats-Pending-Messages: " + messages + "\r\nNats-Pending-Bytes: "
-                            + bytes + "\r\n\r\n");
+                    reply, "NATS/1.0 408 Request Timeout\r\n" + PullBody.pendingHeaders(messages, bytes) + "\r\n");
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.penstock.broker.pull;
 
 import io.penstock.broker.internal.PullBody;
+import io.penstock.broker.internal.Resent;
 import io.penstock.broker.internal.StreamLeaders.Leader;
+import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PullRequest;
 
@@ -69,6 +71,16 @@ public final class PullTicket {
     public byte[] unservedBody() {
         PullRequest unserved = pull.inbox.unserved(this);
         return unserved == null ? null : PullBody.write(unserved);
+    }
+
+    /** The headers with which the request is sent again. A cancellation must reach the consumer, so it gets no count. */
+    public byte[] withReceived(byte[] headers) {
+        if (resumed && request.expires() < 0) {
+            return headers;
+        }
+        synchronized (pull.inbox) {
+            return HeaderBlock.with(headers, Resent.RECEIVED_HEADER, Long.toString(pull.received));
+        }
     }
 
     /** The request reached nobody. Returns whether its client is to get "no responders". */

@@ -41,7 +41,7 @@ final class ClientRequest extends OpenRequest {
     private final boolean untrustedReply;
     private final String subject;
     private final String reply;
-    private final byte[] headers;
+    private byte[] headers;
     private byte[] payload;
 
     /** Null unless it is a pull that the client's node follows. */
@@ -149,6 +149,7 @@ final class ClientRequest extends OpenRequest {
                 sender.answerHere(id, AnswerBatch.Outcome.DONE);
                 return;
             }
+            headers = pull.withReceived(headers);
             payload = unserved;
         }
         withEnvelope(message -> sender.resend(message, id));

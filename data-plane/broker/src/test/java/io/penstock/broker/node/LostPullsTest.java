@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LostPullsTest {
     private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.";
     private static final String CANCELLATION = "Penstock-Resent: REPLACES\r\n\r\n{\"expires\":-1}\r\n";
-    private static final String RESENT = "NATS/1.0\r\nPenstock-Resent: ADDS\r\n\r\n";
+    private static final String RESENT = "NATS/1.0\r\nPenstock-Resent: ADDS\r\nPenstock-Received: %d\r\n\r\n";
     private static final String TIMEOUT =
             "NATS/1.0 408 Request Timeout\r\nNats-Pending-Messages: 7\r\nNats-Pending-Bytes: 0\r\n\r\n\r\n";
 
@@ -62,7 +62,8 @@ class LostPullsTest {
             RawClient next = regions.client(west, "a");
             next.send("SUB " + PULL + "LOST.* 0\r\n");
             answerCancellation(next, west, "in.3");
-            assertThat(next.until(RESENT + "776\r\n")).isEqualTo("HMSG " + PULL + "LOST.c 0 in.3 35 38\r\n");
+            assertThat(next.until(RESENT.formatted(1) + "776\r\n"))
+                    .isEqualTo("HMSG " + PULL + "LOST.c 0 in.3 57 60\r\n");
             assertThat(worker.exchange("")).isEmpty();
             assertThat(healthy.exchange("")).containsOnlyOnce("HEALTHY");
         }
@@ -104,7 +105,7 @@ class LostPullsTest {
             publish(hub.node(0), "in.2", null, "NATS/1.0 409 Leadership Change\r\n\r\n");
 
             answerCancellation(leader, hub.node(0), "in.1");
-            assertThat(leader.until(RESENT + "7\r\n")).endsWith(PULL + "S.c 0 in.1 35 36\r\n");
+            assertThat(leader.until(RESENT.formatted(0) + "7\r\n")).endsWith(PULL + "S.c 0 in.1 57 58\r\n");
             assertThat(worker.exchange(""))
                     .isEqualTo("HMSG in.2 0 34 34\r\nNATS/1.0 409 Leadership Change\r\n\r\n\r\n");
         }

@@ -12,6 +12,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,9 @@ class InboxPullsTest implements InboxPulls.Streams {
     private Leader leader = FIRST;
     private final InboxPulls inbox = new InboxPulls(() -> now);
     private final List<PullTicket> resent = new ArrayList<>();
+    private final AtomicLong charged = new AtomicLong();
+    private final OrderedRestarts restarts =
+            new OrderedRestarts(bytes -> charged.addAndGet(bytes) > 0, bytes -> charged.addAndGet(-bytes));
 
     @Override
     public boolean isServed(String subject) {
@@ -344,17 +348,36 @@ class InboxPullsTest implements InboxPulls.Streams {
 
     @Test
     void anOrderedConsumerThatStartsAgainLearnsWhatItStillCountsOn() throws Exception {
-        OrderedRestarts restarts = new OrderedRestarts();
         pull("100");
-        assertThat(restarts.mayRestart("in.1", inbox)).isFalse();
-        lose("n1");
-        assertThat(restarts.mayRestart("in.1", inbox)).isTrue();
-        restarts.add("in.1", inbox);
+        restarts.unsubscribed("in.1", inbox);
+        restarts.subscribed("in.2");
         InboxPulls next = new InboxPulls(() -> now);
 
         assertThat(restarts.take("other.2", request("14"), next)).isNull();
         assertThat(restarts.take("in.2", request("14"), next).block()).contains(counts(86, 0));
         assertThat(restarts.take("in.3", request("14"), next)).isNull();
+        assertThat(charged).hasValue(0);
+    }
+
+    @Test
+    void fetchesOnInboxesOfTheirOwnLeaveNothingBehind() throws Exception {
+        pull("100");
+        restarts.unsubscribed("first.1", inbox);
+        restarts.subscribed("second.1");
+        restarts.subscribed("first.2");
+
+        assertThat(charged).hasValue(0);
+        assertThat(restarts.take("first.2", request("14"), inbox)).isNull();
+    }
+
+    @Test
+    void aRepeatedRequestCountsWhatItsInboxHasReceivedSoFar() throws Exception {
+        PullTicket ticket = pull("100");
+        deliver(3);
+        byte[] first = ticket.withReceived(new byte[0]);
+        deliver(2);
+
+        assertThat(ticket.withReceived(first)).asString(US_ASCII).isEqualTo("NATS/1.0\r\nPenstock-Received: 5\r\n\r\n");
     }
 
     @Test

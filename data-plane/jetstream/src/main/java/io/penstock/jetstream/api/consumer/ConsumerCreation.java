@@ -269,7 +269,7 @@ public final class ConsumerCreation {
         }
     }
 
-    /** Whether this stream alone has as many consumers as the service allows. Its own maximum evicts nothing. */
+    /** Whether this stream alone has as many consumers as the service allows. Its own maximum evicts nothing here. */
     private static boolean fillsAccountLimit(StreamLeader stream, String id, int limit) {
         StreamMachine machine = stream.machine();
         return stream.account().limits().bindsUse()
@@ -283,7 +283,15 @@ public final class ConsumerCreation {
             ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action, int limit) {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
-        boolean exists = precheck(stream, id, config, action, limit);
+        boolean exists;
+        try {
+            exists = precheck(stream, id, config, action, limit);
+        } catch (JsException e) {
+            if (ResumingReaders.retry(call, stream, config, e.error())) {
+                return;
+            }
+            throw e;
+        }
         ByteWriter record =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
         boolean promoted = StreamRole.of(stream.machine().config()).isPromoted();
@@ -306,7 +314,7 @@ public final class ConsumerCreation {
             // A request for the same consumer may have taken the last place meanwhile.
             if (stream.machine().consumer(id) != null) {
                 put(call, stream, id, config, body, new AccountQuotas.Hold());
-            } else {
+            } else if (!ResumingReaders.retry(call, stream, config, error)) {
                 Responder.error(call, CREATED, error);
             }
         };
@@ -337,7 +345,9 @@ public final class ConsumerCreation {
         String action = exists ? "update" : "create";
         Waiter waiter = hold.until(Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
-                Responder.refused(call, CREATED, refused);
+                if (!ResumingReaders.retry(call, stream, config, refused.error())) {
+                    Responder.refused(call, CREATED, refused);
+                }
                 return;
             }
             if (exists && config.sourcing()) {

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.PullBody;
 import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.Resent;
 import io.penstock.jetstream.api.request.Calls;
@@ -14,6 +15,7 @@ import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.header.Headers;
@@ -26,6 +28,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.PullRequest;
 import io.penstock.storage.StorageException;
 import java.util.List;
 
@@ -128,7 +131,7 @@ public final class ConsumerRequests {
     }
 
     /** A pull request; without such a consumer nobody answers it, as if nobody listened. */
-    public void next(ApiCall call, String stream, String name) {
+    public void next(ApiCall call, String stream, String name) throws InvalidJsonException {
         if (call.reply() == null) {
             return;
         }
@@ -138,11 +141,29 @@ public final class ConsumerRequests {
             refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");
+        } else if (wouldBreakOrder(call, owner, name, config)) {
+            timeOut(call);
         } else {
             long recipient = Recipient.parse(Headers.value(call.headers(), Recipient.HEADER));
             Resent resent = Resent.parse(Headers.value(call.headers(), Resent.HEADER));
             owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), recipient, resent, call.body());
         }
+    }
+
+    /**
+     * Whether a resent pull would repeat or skip messages of an ordered consumer. The fetch of nats.go does not check for that, but
+     * its next fetch begins behind the last message that it got.
+     */
+    private static boolean wouldBreakOrder(ApiCall call, StreamLeader stream, String name, ConsumerConfig config) {
+        String received = Headers.value(call.headers(), Resent.RECEIVED_HEADER);
+        return received != null
+                && ConsumerRules.isOrderedReader(config)
+                && !received.equals(Long.toString(consumer(stream, name).live().deliveredConsumer()));
+    }
+
+    private static void timeOut(ApiCall call) throws InvalidJsonException {
+        PullRequest request = PullBody.parse(call.body());
+        refusePull(call, "408 Request Timeout", PullBody.pendingHeaders(request.batch(), request.maxBytes()));
     }
 
     private static void refusePull(ApiCall call, String status, String lines) {

@@ -12,8 +12,8 @@ public final class ProgressLog {
     /** How long progress nobody waits for may stay out of the log. */
     private static final long LAZY_NANOS = 10_000_000L;
 
-    /** That wait is repeated so often, a second in all, while only ordered consumers have progress and keep delivering. */
-    private static final int MAX_WAITS = 100;
+    /** The same for ordered consumers, whose clients notice a repeated delivery and create their consumer again. */
+    private static final long ORDERED_LAZY_NANOS = 1_000_000_000L;
 
     private final GroupLoop loop;
 
@@ -23,6 +23,7 @@ public final class ProgressLog {
     private final LinkedHashSet<ProgressWriter> unlogged = new LinkedHashSet<>();
     private boolean urgent;
     private GroupLoop.Timer timer;
+    private long timerNanos;
 
     public ProgressLog(GroupLoop loop, Runnable soon) {
         this.loop = loop;
@@ -35,26 +36,24 @@ public final class ProgressLog {
         urgent |= waitedFor;
         if (waitedFor) {
             soon.run();
-        } else if (timer == null) {
-            await(MAX_WAITS);
+        } else {
+            dueWithin(consumer.isOrdered() ? ORDERED_LAZY_NANOS : LAZY_NANOS);
         }
     }
 
-    private void await(int waits) {
-        timer = loop.schedule(LAZY_NANOS, () -> {
-            if (waits > 1 && onlyReplays()) {
-                await(waits - 1);
-            } else {
-                timer = null;
-                urgent = true;
-                soon.run();
+    private void dueWithin(long nanos) {
+        if (timer != null) {
+            if (timerNanos <= nanos) {
+                return;
             }
+            timer.cancel();
+        }
+        timerNanos = nanos;
+        timer = loop.schedule(nanos, () -> {
+            timer = null;
+            urgent = true;
+            soon.run();
         });
-    }
-
-    private boolean onlyReplays() {
-        return !unlogged.isEmpty()
-                && unlogged.stream().allMatch(consumer -> consumer.isOrdered() && consumer.deliveredWithin(LAZY_NANOS));
     }
 
     /** Whether it is time to put it into the log. */

@@ -316,10 +316,6 @@ public final class ProgressWriter {
                 && context.machine().config().retention() == RetentionPolicy.LIMITS;
     }
 
-    boolean deliveredWithin(long nanos) {
-        return context.loop().now() - live.deliveredAt() < nanos;
-    }
-
     boolean isOf(StreamMachine stream) {
         return context.machine().equals(stream);
     }

@@ -79,7 +79,7 @@ final class PullQueue {
             refusal = joinGroup(request);
         }
         if (refusal != null) {
-            status(reply, refusal, resent ? left(request.batch(), request.maxBytes()) : "");
+            status(reply, refusal, resent ? PullBody.pendingHeaders(request.batch(), request.maxBytes()) : "");
             return;
         }
         long now = loop.steady();
@@ -301,11 +301,7 @@ final class PullQueue {
     }
 
     private static String left(PullWaiter waiter) {
-        return left(waiter.left(), waiter.bytesLeft());
-    }
-
-    private static String left(int messages, long bytes) {
-        return "Nats-Pending-Messages: " + messages + "\r\nNats-Pending-Bytes: " + bytes + "\r\n";
+        return PullBody.pendingHeaders(waiter.left(), waiter.bytesLeft());
     }
 
     private void status(String reply, String status, String lines) {
