@@ -266,7 +266,7 @@ final class ArchiveCommand implements Callable<Integer> {
         node.start();
         await(
                 "the return of " + node.name(),
-                () -> node.healthy("?joined=1") && CatchUpCommand.isCurrent(info().path("cluster"), node.name()));
+                () -> node.healthy("?joined=1") && Api.isCurrent(info().path("cluster"), node.name()));
         return (System.nanoTime() - begin) / 1e9;
     }
 

@@ -165,17 +165,9 @@ final class CatchUpCommand implements Callable<Integer> {
     private static void awaitCurrent(Side side, Node leader, Node follower) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         while (!follower.healthy(side == Side.OURS ? "?joined=1" : "")
-                || !isCurrent(info(leader).path("cluster"), follower.name())) {
+                || !Api.isCurrent(info(leader).path("cluster"), follower.name())) {
             pause(begin, follower);
         }
-    }
-
-    static boolean isCurrent(JsonNode cluster, String node) {
-        return cluster.path("leader").asText().equals(node)
-                || cluster.path("replicas")
-                        .valueStream()
-                        .anyMatch(peer -> peer.path("name").asText().equals(node)
-                                && peer.path("current").asBoolean());
     }
 
     private static void pause(long begin, Node follower) throws IOException, InterruptedException {

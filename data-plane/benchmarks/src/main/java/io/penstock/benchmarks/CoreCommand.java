@@ -1,11 +1,8 @@
 package io.penstock.benchmarks;
 
-import io.penstock.benchmarks.NatsBench.Figures;
-import io.penstock.benchmarks.Report.Round;
+import io.penstock.benchmarks.PubSubLoad.Scenario;
 import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,9 +14,6 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = "nats bench pub/sub 1:1 at 16 B, 128 B, 1 KiB and 1:8 at 128 B.")
 final class CoreCommand implements Callable<Integer> {
-    /** One shape of traffic; messages are per publisher. */
-    record Scenario(String name, int size, int subscribers, int messages) {}
-
     private static final List<Scenario> SCENARIOS = List.of(
             new Scenario("core 1:1 16 B", 16, 1, 4_000_000),
             new Scenario("core 1:1 128 B", 128, 1, 3_000_000),
@@ -39,12 +33,12 @@ final class CoreCommand implements Callable<Integer> {
                 ServerProcess reference = ServerProcess.start(servers.executable(Side.REFERENCE), "")) {
             for (Scenario scenario : SCENARIOS) {
                 for (int i = 0; i < WARM_UP_RUNS; i++) {
-                    run(servers.cli(), ours, "", scenario);
+                    PubSubLoad.run(servers.cli(), ours, "", scenario);
                 }
-                run(servers.cli(), reference, "", scenario);
+                PubSubLoad.run(servers.cli(), reference, "", scenario);
                 for (int round = 0; round < servers.rounds(); round++) {
-                    report.add(scenario.name(), Side.OURS, run(servers.cli(), ours, "", scenario));
-                    report.add(scenario.name(), Side.REFERENCE, run(servers.cli(), reference, "", scenario));
+                    report.add(scenario.name(), Side.OURS, PubSubLoad.run(servers.cli(), ours, "", scenario));
+                    report.add(scenario.name(), Side.REFERENCE, PubSubLoad.run(servers.cli(), reference, "", scenario));
                 }
             }
             report.print();
@@ -52,26 +46,5 @@ final class CoreCommand implements Callable<Integer> {
                     "%nresident memory: ours %d MiB, reference %d MiB%n", ours.residentMib(), reference.residentMib());
         }
         return 0;
-    }
-
-    /** @param flags more for the CLI, each behind a space */
-    static Round run(Path cli, ServerProcess server, String flags, Scenario scenario)
-            throws IOException, InterruptedException {
-        String shape = " bench.core" + flags + " --size " + scenario.size() + " --msgs ";
-        NatsBench subscribers = NatsBench.start(
-                cli, server.url(), "sub" + shape + scenario.messages() + " --clients " + scenario.subscribers());
-        awaitSubscribers();
-        long cpu = server.cpuNanos();
-        Figures published = NatsBench.start(cli, server.url(), "pub" + shape + scenario.messages() + " --clients 1")
-                .await();
-        Figures received = subscribers.await();
-        long used = server.cpuNanos() - cpu;
-        double rate = Math.min(published.rate(), received.rate() / scenario.subscribers());
-        return new Round(rate, (double) used / scenario.messages(), 0);
-    }
-
-    /** The CLI says nothing when its subscriptions stand; both servers get the same generous moment. */
-    static void awaitSubscribers() throws InterruptedException {
-        Period.elapse(Duration.ofMillis(700));
     }
 }

@@ -166,7 +166,7 @@ final class EdgeCommand implements Callable<Integer> {
         int messages = selection.scaled(scenario.messages());
         String shape = " bench.leaf --size " + scenario.size() + " --msgs " + messages + " --clients 1";
         NatsBench subscriber = NatsBench.start(servers.cli(), to.url(), "sub" + shape);
-        CoreCommand.awaitSubscribers();
+        PubSubLoad.awaitSubscribers();
         long cpu = hub.cpuNanos() + edge.cpuNanos();
         Figures published =
                 NatsBench.start(servers.cli(), from.url(), "pub" + shape).await();

@@ -140,7 +140,7 @@ final class ReadingLoads {
         int messages = selection.scaled(2_000_000);
         String shape = " bench.core --size 128 --msgs " + messages;
         NatsBench subscriber = NatsBench.start(cli, cluster.nodes().getLast().url(), "sub" + shape);
-        CoreCommand.awaitSubscribers();
+        PubSubLoad.awaitSubscribers();
         long cpu = cluster.cpuNanos();
         Figures published = NatsBench.start(cli, cluster.nodes().getFirst().url(), "pub" + shape)
                 .await();

@@ -122,8 +122,8 @@ final class ShapesCommand implements Callable<Integer> {
 
     private Round pubSub(ServerProcess server, String flags, int size, int messages)
             throws IOException, InterruptedException {
-        return CoreCommand.run(
-                servers.cli(), server, flags, new CoreCommand.Scenario("", size, 1, selection.scaled(messages)));
+        return PubSubLoad.run(
+                servers.cli(), server, flags, new PubSubLoad.Scenario("", size, 1, selection.scaled(messages)));
     }
 
     private Round cli(ServerProcess server, String command, int fullMessages) throws IOException, InterruptedException {
@@ -142,7 +142,7 @@ final class ShapesCommand implements Callable<Integer> {
     private Round requestReply(ServerProcess server) throws IOException, InterruptedException {
         NatsBench service = NatsBench.start(servers.cli(), server.url(), "service serve bench.service --size 128");
         try {
-            CoreCommand.awaitSubscribers();
+            PubSubLoad.awaitSubscribers();
             return cli(server, "service request bench.service --size 128", 30_000);
         } finally {
             service.stop();

@@ -40,6 +40,15 @@ public final class Api {
         return config.put("deny_delete", true).put("discard", "new");
     }
 
+    /** Whether the node leads or is up to date, by the {@code cluster} field of a stream's info. */
+    public static boolean isCurrent(JsonNode cluster, String node) {
+        return cluster.path("leader").asText().equals(node)
+                || cluster.path("replicas")
+                        .valueStream()
+                        .anyMatch(peer -> peer.path("name").asText().equals(node)
+                                && peer.path("current").asBoolean());
+    }
+
     public static byte[] bytes(JsonNode node) {
         return node.toString().getBytes(StandardCharsets.UTF_8);
     }
