@@ -1,5 +1,25 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.archive.ArchiveCommand;
+import io.penstock.benchmarks.catchup.CatchUpCommand;
+import io.penstock.benchmarks.cluster.ClusterCommand;
+import io.penstock.benchmarks.core.CoreCommand;
+import io.penstock.benchmarks.distance.DistanceCommand;
+import io.penstock.benchmarks.edge.EdgeCommand;
+import io.penstock.benchmarks.fleet.FleetCommand;
+import io.penstock.benchmarks.js.JetStreamCommand;
+import io.penstock.benchmarks.largestream.LargeStreamCommand;
+import io.penstock.benchmarks.latency.LatencyCommand;
+import io.penstock.benchmarks.memory.MemoryCommand;
+import io.penstock.benchmarks.mqtt.MqttCommand;
+import io.penstock.benchmarks.neighbours.NeighboursCommand;
+import io.penstock.benchmarks.reading.ReadingCommand;
+import io.penstock.benchmarks.recovery.RecoveryCommand;
+import io.penstock.benchmarks.scale.ScaleCommand;
+import io.penstock.benchmarks.schemas.SchemasCommand;
+import io.penstock.benchmarks.shapes.ShapesCommand;
+import io.penstock.benchmarks.sizes.SizesCommand;
+import io.penstock.benchmarks.start.StartCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

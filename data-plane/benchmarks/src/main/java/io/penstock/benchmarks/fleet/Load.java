@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
  * A publisher and a worker for each tenant. One thread publishes on a fixed schedule, because a selector's time-out is
  * too coarse for that; another reads and reconnects. This object's lock guards the clients.
  */
-public final class Load implements AutoCloseable {
-    public static final String STREAM = "ORDERS";
-    public static final String SUBJECT = "orders";
-    public static final String CONSUMER = "worker";
+final class Load implements AutoCloseable {
+    static final String STREAM = "ORDERS";
+    static final String SUBJECT = "orders";
+    static final String CONSUMER = "worker";
 
     private static final int MESSAGE_BYTES = 1024;
     private static final int CONNECTING_AT_ONCE = 100;
@@ -40,7 +40,7 @@ public final class Load implements AutoCloseable {
     private volatile Throwable failure;
 
     /** @param rate messages a second, for all tenants together */
-    public Load(int rate) throws IOException {
+    Load(int rate) throws IOException {
         outcomes = new Outcomes(rate);
         reader.setUncaughtExceptionHandler((_, e) -> failure = e);
         sender.setUncaughtExceptionHandler((_, e) -> failure = e);
@@ -53,7 +53,7 @@ public final class Load implements AutoCloseable {
      * @param users for each tenant, a user name that is also its password
      * @param leaders for each tenant, the index of its stream's leader in {@code ports}
      */
-    public void start(List<Integer> ports, List<String> users, List<Integer> leaders) throws IOException {
+    void start(List<Integer> ports, List<String> users, List<Integer> leaders) throws IOException {
         reader.start();
         for (int i = 0; i < leaders.size(); i++) {
             // Otherwise the pulls of all tenants would expire at the same moment, again and again.
@@ -137,28 +137,28 @@ public final class Load implements AutoCloseable {
     }
 
     /** The time of {@link Outcomes}. */
-    public long now() {
+    long now() {
         return System.nanoTime() - begin;
     }
 
-    public Outcomes outcomes() {
+    Outcomes outcomes() {
         return outcomes;
     }
 
     /** The number of the next message. */
-    public int sent() {
+    int sent() {
         return sent;
     }
 
     /** Throws what has ended one of the threads. */
-    public void requireRunning() throws IOException {
+    void requireRunning() throws IOException {
         if (failure != null) {
             throw new IOException("the load generator failed: " + failure, failure);
         }
     }
 
     /** Stops publishing; the workers go on. */
-    public void stop() throws InterruptedException {
+    void stop() throws InterruptedException {
         stopped = true;
         sender.join();
     }

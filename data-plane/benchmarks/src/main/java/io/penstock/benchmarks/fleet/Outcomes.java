@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /** The schedule of the messages and what became of each. Times are nanoseconds since the load began. Thread-safe. */
-public final class Outcomes {
+final class Outcomes {
     /** How long nats.go waits for a PubAck. */
-    public static final long TIMEOUT_NANOS = 5_000_000_000L;
+    static final long TIMEOUT_NANOS = 5_000_000_000L;
 
     private final int rate;
     private final BitSet acknowledged = new BitSet();
@@ -18,8 +18,8 @@ public final class Outcomes {
     private String firstRefusal = "";
 
     /** The messages from one number up to, but without, another. */
-    public record Range(int from, int to) {
-        public int size() {
+    record Range(int from, int to) {
+        int size() {
             return to - from;
         }
     }
@@ -58,19 +58,19 @@ public final class Outcomes {
     }
 
     /** Publishes that were refused, or not acknowledged in time. */
-    public synchronized int failed(Range range) {
+    synchronized int failed(Range range) {
         return range.size() - inTime.get(range.from(), range.to()).cardinality();
     }
 
     /** Messages that were acknowledged, however late, and not delivered. */
-    public synchronized int missing(Range range) {
+    synchronized int missing(Range range) {
         BitSet missing = acknowledged.get(range.from(), range.to());
         missing.andNot(delivered.get(range.from(), range.to()));
         return missing.cardinality();
     }
 
     /** Whether every message was refused, or both acknowledged and delivered. */
-    public synchronized boolean complete(Range range) {
+    synchronized boolean complete(Range range) {
         BitSet done = acknowledged.get(range.from(), range.to());
         done.and(delivered.get(range.from(), range.to()));
         done.or(refused.get(range.from(), range.to()));
@@ -78,7 +78,7 @@ public final class Outcomes {
     }
 
     /** Unless it was refused, an undelivered message counts until now, so that a loss cannot improve a percentile. */
-    public synchronized Latencies waits(Range range, long now) {
+    synchronized Latencies waits(Range range, long now) {
         Latencies all = new Latencies();
         for (int number = range.from(); number < range.to(); number++) {
             if (delivered.get(number)) {
@@ -91,7 +91,7 @@ public final class Outcomes {
     }
 
     /** Empty if there was none. */
-    public synchronized String firstRefusal() {
+    synchronized String firstRefusal() {
         return firstRefusal;
     }
 }

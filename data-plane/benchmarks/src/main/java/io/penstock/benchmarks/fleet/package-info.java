@@ -1,2 +1,2 @@
-/** The load of many small tenants, sent over thousands of connections by two threads. */
+/** {@code bench fleet}: the load of many small tenants, sent over thousands of connections by two threads. */
 package io.penstock.benchmarks.fleet;

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /** One partition on all nodes, a producer with acks=all, and a consumer that commits its offset every five seconds. */
-public final class KafkaTarget implements Target {
+final class KafkaTarget implements Target {
     private static final String TOPIC = "load";
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
@@ -47,7 +47,7 @@ public final class KafkaTarget implements Target {
                 new ByteBufferDeserializer());
     }
 
-    public static Target start(Path libraries, int size, int lingerMillis, Events events)
+    static Target start(Path libraries, int size, int lingerMillis, Events events)
             throws IOException, InterruptedException {
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
         KafkaCluster cluster = KafkaCluster.start(libraries, size);

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /** A file stream on all nodes and a pull consumer, both led by the same node. */
-public final class NatsTarget implements Target {
+final class NatsTarget implements Target {
     /**
      * @param viaFollower whether the clients connect to a follower instead of the leader
      * @param acks whether the consumer is replicated and acknowledges each message; otherwise it is in one node's memory
      */
-    public record Clients(boolean viaFollower, boolean acks) {}
+    record Clients(boolean viaFollower, boolean acks) {}
 
     /** Like the client libraries, the consumer asks for 500 messages and refills at half. */
     private static final int PULL_MESSAGES = 250;
@@ -42,7 +42,7 @@ public final class NatsTarget implements Target {
         this.consumer = ApiConnection.open(node.port());
     }
 
-    public static Target start(Path executable, int size, String jetStream, Clients clients, Events events)
+    static Target start(Path executable, int size, String jetStream, Clients clients, Events events)
             throws IOException, InterruptedException {
         Cluster cluster = Cluster.start(executable, size, new Node.Settings(jetStream, "", Map.of()));
         List<Node> nodes = cluster.nodes();

@@ -1,5 +1,6 @@
 package io.penstock.benchmarks.latency;
 
+import io.penstock.benchmarks.process.Usage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -8,12 +9,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /** Publishes on a fixed schedule. Latency starts at the intended send time, so a stalled sender hides no delay. */
-public final class OpenLoop implements Target.Events {
+final class OpenLoop implements Target.Events {
     /** How long after the end of a phase its messages may still arrive. */
     private static final long DRAIN_NANOS = 30_000_000_000L;
 
     /** @param faults empty if every message was acknowledged and delivered once */
-    public record Result(Histogram latencies, List<Histogram> bySecond, Usage usage, String faults) {
+    record Result(Histogram latencies, List<Histogram> bySecond, Usage usage, String faults) {
         double millisAt(double percentile) {
             return latencies.getValueAtPercentile(percentile) / 1e6;
         }
@@ -24,11 +25,11 @@ public final class OpenLoop implements Target.Events {
     private final byte[] body = new byte[Target.MESSAGE_BYTES];
     private volatile Run current = new Run(0, new Tally(1, 0));
 
-    public OpenLoop() {
+    OpenLoop() {
         new Random(1).nextBytes(body);
     }
 
-    public Result run(Target target, Phase phase) throws IOException {
+    Result run(Target target, Phase phase) throws IOException {
         Tally tally = new Tally(phase.rate(), phase.seconds());
         int count = phase.rate() * phase.seconds();
         long limit = tally.due(count) + DRAIN_NANOS;

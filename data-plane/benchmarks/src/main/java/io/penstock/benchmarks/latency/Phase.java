@@ -3,9 +3,9 @@ package io.penstock.benchmarks.latency;
 import java.util.Locale;
 
 /** A period at a constant rate, in messages a second. */
-public record Phase(Kind kind, int rate, int seconds) {
+record Phase(Kind kind, int rate, int seconds) {
     /** The state of the nodes. */
-    public enum Kind {
+    enum Kind {
         COLD,
         WARM,
         RESTART

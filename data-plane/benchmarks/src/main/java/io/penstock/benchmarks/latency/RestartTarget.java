@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * Three nodes that are restarted in turn, and a client that survives it. The client moves to the next node when its own
  * stops, repeats publishes under their message id, and pulls again when deliveries stop.
  */
-public final class RestartTarget implements Target {
+final class RestartTarget implements Target {
     private static final int PULL_MESSAGES = 250;
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -49,7 +49,7 @@ public final class RestartTarget implements Target {
     }
 
     /** Runs one phase on fresh nodes. Each node gets a third of it to stop and be ready again. */
-    public static OpenLoop.Result measure(Path executable, String jetStream, Phase phase)
+    static OpenLoop.Result measure(Path executable, String jetStream, Phase phase)
             throws IOException, InterruptedException {
         OpenLoop loop = new OpenLoop();
         try (RestartTarget target = new RestartTarget(Cluster.start(executable, jetStream), loop)) {

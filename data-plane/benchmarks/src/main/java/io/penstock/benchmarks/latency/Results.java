@@ -2,6 +2,7 @@ package io.penstock.benchmarks.latency;
 
 import io.penstock.benchmarks.client.Spread;
 import io.penstock.benchmarks.latency.OpenLoop.Result;
+import io.penstock.benchmarks.process.Usage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,11 +11,11 @@ import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 
 /** Collects and prints the rounds of each phase and side. */
-public final class Results {
+final class Results {
     private final Map<Phase, Map<String, List<Result>>> phases = new LinkedHashMap<>();
     private final List<String> faults = new ArrayList<>();
 
-    public void add(Phase phase, String side, Result result, boolean perSecond) {
+    void add(Phase phase, String side, Result result, boolean perSecond) {
         phases.computeIfAbsent(phase, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(side, _ -> new ArrayList<>())
                 .add(result);
@@ -36,12 +37,12 @@ public final class Results {
         }
     }
 
-    public void fail(String where, String reason) {
+    void fail(String where, String reason) {
         faults.add(where + " FAILED: " + reason);
         System.err.println(faults.getLast());
     }
 
-    public boolean faultless() {
+    boolean faultless() {
         return faults.isEmpty();
     }
 
@@ -51,7 +52,7 @@ public final class Results {
                 nanos.getValueAtPercentile(50) / 1e6, nanos.getValueAtPercentile(99) / 1e6, nanos.getMaxValue() / 1e6);
     }
 
-    public void print() {
+    void print() {
         table(
                 "Publish to delivery in ms: median (range) of the rounds.",
                 true,
@@ -79,7 +80,7 @@ public final class Results {
     }
 
     /** An SVG of the warm phases. */
-    public String chart() {
+    String chart() {
         List<Chart.Point> points = new ArrayList<>();
         phases.forEach((phase, sides) -> sides.forEach((side, rounds) -> {
             if (phase.kind() == Phase.Kind.WARM) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Running brokers with one stream, one publisher and one consumer. Closing kills the brokers. */
-public interface Target extends Closeable {
+interface Target extends Closeable {
     int MESSAGE_BYTES = 1024;
 
     /** Called on the clients' threads. */

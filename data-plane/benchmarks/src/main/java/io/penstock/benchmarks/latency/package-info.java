@@ -1,2 +1,2 @@
-/** Publish-to-delivery latency of a replicated stream under an open-loop load. */
+/** {@code bench latency}: publish-to-delivery latency of a replicated stream under an open-loop load. */
 package io.penstock.benchmarks.latency;

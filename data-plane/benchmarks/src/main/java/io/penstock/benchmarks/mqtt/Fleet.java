@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Persistent sessions that subscribe at QoS 1 to a topic of their own and to a common one. */
-public final class Fleet implements AutoCloseable {
+final class Fleet implements AutoCloseable {
     private static final String COMMON_TOPIC = "fleet/all";
     private static final int CONNECTING_AT_ONCE = 500;
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
@@ -29,12 +29,12 @@ public final class Fleet implements AutoCloseable {
         void run(int device) throws IOException;
     }
 
-    public Fleet(int size) {
+    Fleet(int size) {
         devices = new Device[size];
     }
 
     /** Creates the sessions. */
-    public void join(int port) throws InterruptedException, ExecutionException {
+    void join(int port) throws InterruptedException, ExecutionException {
         forEach(i -> {
             devices[i] = connect(port, i);
             devices[i].subscribe("fleet/" + i + "/#", 1);
@@ -43,7 +43,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Reconnects all devices, spread over these ports, and fails if a session is gone. */
-    public void rejoin(List<Integer> ports) throws InterruptedException, ExecutionException {
+    void rejoin(List<Integer> ports) throws InterruptedException, ExecutionException {
         forEach(i -> {
             devices[i].close();
             devices[i] = connect(ports.get(i % ports.size()), i);
@@ -54,7 +54,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Publishes one message and waits until every device has it. */
-    public void broadcast(int port) throws IOException, InterruptedException, ExecutionException {
+    void broadcast(int port) throws IOException, InterruptedException, ExecutionException {
         int size = ++broadcasts;
         try (Device publisher = Loads.publisher(port)) {
             publisher.publishAndWait(Device.message(COMMON_TOPIC, size, 1));
@@ -69,7 +69,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Returns how many attempts to connect have failed since the last call. */
-    public int takeFailedConnects() {
+    int takeFailedConnects() {
         return failedConnects.getAndSet(0);
     }
 

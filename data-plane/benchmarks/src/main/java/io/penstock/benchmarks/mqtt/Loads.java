@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Publishes to one subscriber for a time. A run ends when the subscriber has every message, and fails if one is lost. */
-public final class Loads {
+final class Loads {
     private static final int PAYLOAD_BYTES = 128;
     private static final int LAST_PAYLOAD_BYTES = 1;
     private static final int BUFFER_BYTES = 128 * 1024;
@@ -28,11 +28,10 @@ public final class Loads {
     private Loads() {}
 
     /** The messages that arrived, and the time from the first publish to the last arrival. */
-    public record Result(long messages, long nanos) {}
+    record Result(long messages, long nanos) {}
 
     /** QoS 0 from one client, in batches. */
-    public static Result atMostOnce(int port, Duration time)
-            throws IOException, InterruptedException, ExecutionException {
+    static Result atMostOnce(int port, Duration time) throws IOException, InterruptedException, ExecutionException {
         byte[] one = Device.message("bench/zero", PAYLOAD_BYTES, 0);
         ByteBuffer batch = ByteBuffer.allocate(one.length * BATCH_MESSAGES);
         while (batch.hasRemaining()) {
@@ -56,8 +55,7 @@ public final class Loads {
     }
 
     /** QoS 1 from 100 clients that each wait for their PUBACK, to a persistent session. */
-    public static Result atLeastOnce(int port, Duration time)
-            throws IOException, InterruptedException, ExecutionException {
+    static Result atLeastOnce(int port, Duration time) throws IOException, InterruptedException, ExecutionException {
         // Each run has its own session and topics, so that it gets no redelivery from the run before.
         String run = "one-" + System.nanoTime();
         List<Device> publishers = new ArrayList<>();

@@ -1,2 +1,2 @@
-/** MQTT clients and the loads that they put on a broker. */
+/** {@code bench mqtt}: MQTT clients and the loads that they put on a broker. */
 package io.penstock.benchmarks.mqtt;

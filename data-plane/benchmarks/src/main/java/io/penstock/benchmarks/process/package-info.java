@@ -1,2 +1,2 @@
-/** The server processes under measurement. */
+/** The server processes under measurement, and what they use. */
 package io.penstock.benchmarks.process;

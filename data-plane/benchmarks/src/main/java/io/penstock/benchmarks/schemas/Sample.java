@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A schema and a message to check against it. */
-public final class Sample {
+final class Sample {
     /** The ordinary records have this many strings and as many integers, and about 1 KiB. */
     private static final int PAIRS = 10;
 
@@ -33,12 +33,12 @@ public final class Sample {
         this.payload = payload;
     }
 
-    public static List<Sample> ordinary() {
+    static List<Sample> ordinary() {
         return List.of(avro(), protobuf(), json());
     }
 
     /** Messages that use up a bound of the check. */
-    public static List<Sample> costly() {
+    static List<Sample> costly() {
         String array = "{'type':'array','items':{'$ref':'#'}}";
         String any = "{'items':{'$ref':'#'}}";
         String nested = "[".repeat(23) + "1" + "]".repeat(23);
@@ -67,12 +67,12 @@ public final class Sample {
     }
 
     /** A schema that is costly to compile. */
-    public static Sample large() {
+    static Sample large() {
         return json("compile", "{'properties':{" + join(2_000, "'p%d':{'type':'string'}") + "}}", "{}");
     }
 
     /** Accepts any message of this length. */
-    public static Sample ofLength(int bytes) {
+    static Sample ofLength(int bytes) {
         return new Sample(
                 "fixed", SchemaType.AVRO, "{'type':'fixed','name':'F','size':" + bytes + "}", new byte[bytes]);
     }
@@ -132,7 +132,7 @@ public final class Sample {
     }
 
     /** The body of a {@code STREAM.SCHEMAS.SET} that enforces the schema on all subjects. */
-    public String binding() {
+    String binding() {
         Bundle bundle = new Bundle(
                 List.of(new Binding(">", name, Binding.LATEST, null, Binding.Framing.PLAIN, Binding.Mode.REJECT)),
                 List.of(new Version(name, 1, 1)),
@@ -140,11 +140,11 @@ public final class Sample {
         return "{\"generation\":1,\"bundle\":" + new String(bundle.encode(), StandardCharsets.UTF_8) + "}";
     }
 
-    public String name() {
+    String name() {
         return name;
     }
 
-    public byte[] payload() {
+    byte[] payload() {
         return payload;
     }
 }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The operations that copy a whole stream. The stream is full, so each write also removes its oldest message. */
-public final class Copies {
-    public static final List<Trial<Copies>> TRIALS = List.of(
+final class Copies {
+    static final List<Trial<Copies>> TRIALS = List.of(
             new Trial<>("backup", Copies::fill, on -> on.underWrites(Copies::backup)),
             new Trial<>("restore", Copies::requireBackup, on -> on.underWrites(Copies::restore)),
             new Trial<>("mirror", Copies::fill, on -> on.underWrites(Copies::mirror)),
@@ -31,7 +31,7 @@ public final class Copies {
      * @param receiver the user of another account, which gets restored and moved-in streams
      * @param originPort of a nats-server that has a leaf link into the receiver's account
      */
-    public record Setting(
+    record Setting(
             int port,
             String owner,
             String receiver,
@@ -46,7 +46,7 @@ public final class Copies {
     private final ObjectNode config;
     private boolean filled;
 
-    public Copies(Setting setting) {
+    Copies(Setting setting) {
         this.setting = setting;
         this.config = Api.stream(STREAM, STREAM).put("num_replicas", 1).put("max_bytes", setting.bytes);
     }

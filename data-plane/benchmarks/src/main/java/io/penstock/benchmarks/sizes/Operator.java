@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** An operator with two accounts that have the Pro plan's limits. Clients without a JWT belong to the quiet one. */
-public final class Operator {
+final class Operator {
     static final int CONNECTIONS = 10_000;
     static final int SUBSCRIPTIONS = 250_000;
     static final int STREAMS = 5_000;
@@ -40,7 +40,7 @@ public final class Operator {
     private final NKeyPair loud = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
 
     /** Returns the lines for each node's configuration. */
-    public String configuration() {
+    String configuration() {
         String system = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
         OperatorClaims operator = new OperatorClaims(
                 Registered.about(root.publicKey(), "bench"),

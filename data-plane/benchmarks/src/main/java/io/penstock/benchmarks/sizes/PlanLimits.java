@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Takes one account to the limits of the Pro plan, one limit at a time. */
-public final class PlanLimits {
-    public static final List<Trial<PlanLimits>> TRIALS = List.of(
+final class PlanLimits {
+    static final List<Trial<PlanLimits>> TRIALS = List.of(
             new Trial<>("connect", PlanLimits::issueUsers, PlanLimits::connect),
             new Trial<>("reconnect", PlanLimits::connect, PlanLimits::connect),
             new Trial<>("subscriptions", PlanLimits::subscribe),
@@ -35,7 +35,7 @@ public final class PlanLimits {
     private final List<Operator.User> users = new ArrayList<>();
     private int streams;
 
-    public PlanLimits(Operator operator, List<Integer> ports, int leafPort, IntUnaryOperator scale, Duration limit) {
+    PlanLimits(Operator operator, List<Integer> ports, int leafPort, IntUnaryOperator scale, Duration limit) {
         this.operator = operator;
         this.ports = ports;
         this.leafPort = leafPort;

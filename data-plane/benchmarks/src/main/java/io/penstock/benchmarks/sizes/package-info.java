@@ -1,2 +1,2 @@
-/** The cases of {@code bench sizes}. They are clients of a cluster that the command starts. */
+/** {@code bench sizes}: large copies and a plan's limits. The cases are clients of a cluster that the command starts. */
 package io.penstock.benchmarks.sizes;

@@ -1,9 +1,0 @@
-package io.penstock.benchmarks;
-
-/** Whose figures they are. */
-enum Side {
-    /** This broker. */
-    OURS,
-    /** nats-server. */
-    REFERENCE
-}

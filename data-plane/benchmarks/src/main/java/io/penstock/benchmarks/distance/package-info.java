@@ -1,0 +1,2 @@
+/** {@code bench distance}: replicas and mirrors over delayed links. */
+package io.penstock.benchmarks.distance;

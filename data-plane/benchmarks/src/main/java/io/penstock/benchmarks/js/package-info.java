@@ -1,0 +1,2 @@
+/** {@code bench js}: JetStream on one node. */
+package io.penstock.benchmarks.js;

@@ -1,0 +1,2 @@
+/** {@code bench large-stream}: starts and checkpoints as one stream grows. */
+package io.penstock.benchmarks.largestream;

@@ -1,0 +1,2 @@
+/** The loads that several benchmarks put on a broker. */
+package io.penstock.benchmarks.load;

@@ -1,0 +1,2 @@
+/** {@code bench reading}: replays, watches and objects on three nodes. */
+package io.penstock.benchmarks.reading;

@@ -1,0 +1,2 @@
+/** {@code bench schemas}: the cost of schema checks. */
+package io.penstock.benchmarks.schemas;

@@ -1,2 +1,0 @@
-/** Measures a failover mirror between two regions. */
-package io.penstock.benchmarks.standby;

@@ -1,0 +1,2 @@
+/** {@code bench start}: from fork to the first requests. */
+package io.penstock.benchmarks.start;
