@@ -75,8 +75,11 @@ public final class LatencyCommand implements Callable<Integer> {
     @Option(
             names = "--restart",
             defaultValue = "0",
-            description =
-                    "Seconds at the cold rate in which three more nodes are restarted in turn; try 30. Not for Kafka.")
+            description = {
+                "Seconds at the cold rate in which three more nodes are restarted in turn; try 30. Not for Kafka.",
+                "If the restarts take longer, the load goes on. The percentiles are then those of the slowest"
+                        + " messages, as many as these seconds hold."
+            })
     private int restartSeconds;
 
     @Option(names = "--per-second", description = "Prints a line for each second after a phase.")

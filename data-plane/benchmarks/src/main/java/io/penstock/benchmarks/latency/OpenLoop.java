@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import org.HdrHistogram.Histogram;
 
 /** Publishes on a fixed schedule. Latency starts at the intended send time, so a stalled sender hides no delay. */
@@ -30,6 +31,11 @@ final class OpenLoop implements Target.Events {
     }
 
     Result run(Target target, Phase phase) throws IOException {
+        return run(target, phase, _ -> false);
+    }
+
+    /** @param goesOn given the {@link System#nanoTime} at which the schedule ends, whether to add a second to it */
+    Result run(Target target, Phase phase, LongPredicate goesOn) throws IOException {
         Tally tally = new Tally(phase.rate(), phase.seconds());
         int count = phase.rate() * phase.seconds();
         long limit = tally.due(count) + DRAIN_NANOS;
@@ -38,6 +44,11 @@ final class OpenLoop implements Target.Events {
         current = new Run(begin, tally);
         for (int number = 0; number < count && System.nanoTime() - begin < limit; number++) {
             send(target, begin, number, begin + tally.due(number));
+            if (number == count - 1 && goesOn.test(begin + tally.due(count))) {
+                tally.addSecond();
+                count += phase.rate();
+                limit = tally.due(count) + DRAIN_NANOS;
+            }
         }
         target.flush();
         while (!tally.complete() && System.nanoTime() - begin < limit) {

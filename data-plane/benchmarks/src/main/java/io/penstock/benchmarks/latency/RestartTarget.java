@@ -30,7 +30,11 @@ final class RestartTarget implements Target {
     /** The wait for a publish's answer, and the consumer's {@code ack_wait}. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long READY_SECONDS = 60;
+    /** A node that is not ready this long after its start fails the phase. */
+    private static final long READY_SECONDS = 120;
+
+    /** More would not fit into the client's heap. */
+    private static final int MAX_UNACKNOWLEDGED_MESSAGES = 200_000;
 
     private record Pending(byte[] body, long repeatAt) {}
 
@@ -39,6 +43,7 @@ final class RestartTarget implements Target {
     private final Map<Long, Pending> unacknowledged = new ConcurrentSkipListMap<>();
     private volatile ApiConnection connection;
     private volatile long lastDelivery;
+    private volatile long lastReady = System.nanoTime();
     private volatile boolean closed;
     private long published;
     private int connects;
@@ -48,23 +53,34 @@ final class RestartTarget implements Target {
         this.events = events;
     }
 
-    /** Runs one phase on fresh nodes. Each node gets a third of it to stop and be ready again. */
+    /**
+     * Runs one phase on fresh nodes. Each node gets a third of it to stop and be ready again. A slower one delays the next,
+     * and the load goes on until the last is ready.
+     */
     static OpenLoop.Result measure(Path executable, String jetStream, Phase phase)
             throws IOException, InterruptedException {
         OpenLoop loop = new OpenLoop();
         try (RestartTarget target = new RestartTarget(Cluster.start(executable, jetStream), loop)) {
             target.begin();
-            FutureTask<Void> restarts = new FutureTask<>(() -> target.restartAll(phase));
+            FutureTask<Long> restarts = new FutureTask<>(() -> target.restartAll(phase));
             Thread.ofPlatform().name("restarts").daemon().start(restarts);
-            OpenLoop.Result result = loop.run(target, phase);
-            boolean inTime = restarts.isDone();
-            restarts.get();
-            if (!inTime) {
-                throw new IOException("the restarts took longer than the load; raise --restart");
+            OpenLoop.Result result;
+            long restartNanos;
+            try {
+                // A sender that is late must still send what was due during the restarts.
+                result = loop.run(target, phase, end -> !restarts.isDone() || target.lastReady - end > 0);
+            } finally {
+                // Otherwise a node could be started after the cluster is closed.
+                restartNanos = restarts.get();
             }
+            System.err.printf(
+                    "the restarts took %.1f s together, in %d s of load; the percentiles are of the slowest %,d messages%n",
+                    restartNanos / 1e9,
+                    result.bySecond().size(),
+                    result.latencies().getTotalCount());
             return result;
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
+            throw new IOException("a restart failed: " + e.getCause().getMessage(), e);
         }
     }
 
@@ -80,20 +96,26 @@ final class RestartTarget implements Target {
         Thread.ofPlatform().name("retries").daemon().start(this::retry);
     }
 
-    private Void restartAll(Phase phase) throws IOException {
+    /** Returns the sum of the times from stop to ready, in nanoseconds. */
+    private long restartAll(Phase phase) throws IOException {
+        long sum = 0;
         long due = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         for (Node node : cluster.nodes()) {
             while (due - System.nanoTime() > 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
+            long begin = System.nanoTime();
             node.stop(false);
+            long stopNanos = System.nanoTime() - begin;
             node.start();
+            long startNanos = cluster.awaitHealthy(cluster.nodes(), READY_SECONDS);
+            lastReady = System.nanoTime();
+            sum += lastReady - begin;
             System.err.printf(
-                    "%s is ready after %.1f s%n",
-                    node.name(), cluster.awaitHealthy(cluster.nodes(), READY_SECONDS) / 1e9);
+                    "%s stopped in %.1f s and is ready after %.1f s%n", node.name(), stopNanos / 1e9, startNanos / 1e9);
             due += TimeUnit.SECONDS.toNanos(phase.seconds()) / cluster.nodes().size();
         }
-        return null;
+        return sum;
     }
 
     private void connect() throws IOException {
@@ -150,7 +172,11 @@ final class RestartTarget implements Target {
     }
 
     @Override
-    public void publish(byte[] body) {
+    public void publish(byte[] body) throws IOException {
+        if (unacknowledged.size() >= MAX_UNACKNOWLEDGED_MESSAGES) {
+            throw new IOException(
+                    MAX_UNACKNOWLEDGED_MESSAGES + " publishes are unacknowledged in a restart; lower --cold-rate");
+        }
         unacknowledged.put(++published, new Pending(body.clone(), System.nanoTime() + TIMEOUT_NANOS));
         send(published, body);
     }

@@ -19,7 +19,7 @@ final class Results {
         phases.computeIfAbsent(phase, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(side, _ -> new ArrayList<>())
                 .add(result);
-        for (int i = 0; perSecond && i < phase.seconds(); i++) {
+        for (int i = 0; perSecond && i < result.bySecond().size(); i++) {
             System.err.printf(
                     "  second %-16d %s%n", i + 1, percentiles(result.bySecond().get(i)));
         }

@@ -4,16 +4,18 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.HistogramIterationValue;
 
 /** The schedule of one phase and what became of its messages. Times are nanoseconds since its start. Thread-safe. */
 final class Tally {
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     private final int rate;
-    private final int count;
+    private final int planned;
     private final BitSet seen;
     private final Histogram all = new Histogram(1_000, 60 * SECOND_NANOS, 3);
     private final List<Histogram> bySecond = new ArrayList<>();
+    private int count;
     private int delivered;
     private int duplicates;
     private int acknowledged;
@@ -22,13 +24,18 @@ final class Tally {
 
     Tally(int rate, int seconds) {
         this.rate = rate;
-        this.count = Math.multiplyExact(rate, seconds);
-        this.seen = new BitSet(count);
+        this.planned = Math.multiplyExact(rate, seconds);
+        this.seen = new BitSet(planned);
         all.setAutoResize(true);
         for (int i = 0; i < seconds; i++) {
-            bySecond.add(new Histogram(1_000, 60 * SECOND_NANOS, 2));
-            bySecond.getLast().setAutoResize(true);
+            addSecond();
         }
+    }
+
+    synchronized void addSecond() {
+        count = Math.addExact(count, rate);
+        bySecond.add(new Histogram(1_000, 60 * SECOND_NANOS, 2));
+        bySecond.getLast().setAutoResize(true);
     }
 
     long due(int number) {
@@ -65,12 +72,23 @@ final class Tally {
         return delivered == count && acknowledged >= count;
     }
 
-    /** An undelivered message counts with the time it has waited, so that a loss cannot improve a percentile. */
+    /**
+     * An undelivered message counts with the time it has waited, so that a loss cannot improve a percentile. Nor can added
+     * seconds: only the planned number of messages count, and these are the slowest.
+     */
     synchronized Histogram finish(long now) {
         for (int number = seen.nextClearBit(0); number < count; number = seen.nextClearBit(number)) {
             record(number, now);
         }
-        return all;
+        Histogram slowest = new Histogram(all);
+        int surplus = count - planned;
+        for (HistogramIterationValue step : all.recordedValues()) {
+            long kept = Math.min(step.getCountAtValueIteratedTo(), step.getTotalCountToThisValue() - surplus);
+            if (kept > 0) {
+                slowest.recordValueWithCount(step.getValueIteratedTo(), kept);
+            }
+        }
+        return slowest;
     }
 
     /** By intended send time; read after {@link #finish}. */

@@ -25,6 +25,26 @@ class TallyTest {
     }
 
     @Test
+    void waitsForAddedSecondsAndLetsNoQuietOneImproveAPercentile() {
+        tally.addSecond();
+        tally.addSecond();
+        long[] waits = {1, 300, 1, 1, 100_000, 1};
+        for (int number = 0; number < waits.length; number++) {
+            assertThat(tally.complete()).isFalse();
+            tally.acknowledged();
+            tally.delivered(number, tally.due(number) + waits[number] * MILLI);
+        }
+
+        var latencies = tally.finish(103_000 * MILLI);
+
+        assertThat(latencies.getTotalCount()).isEqualTo(2);
+        assertThat(latencies.getValueAtPercentile(50)).isCloseTo(300 * MILLI, withinPercentage(1));
+        assertThat(latencies.getMaxValue()).isCloseTo(100_000 * MILLI, withinPercentage(1));
+        assertThat(tally.bySecond()).hasSize(3);
+        assertThat(tally.faults()).isEmpty();
+    }
+
+    @Test
     void reportsALossDespiteADuplicateAndCountsItsWait() {
         tally.acknowledged();
         tally.failed("refused");
