@@ -14,6 +14,7 @@ import io.penstock.benchmarks.process.Node;
 import io.penstock.benchmarks.process.Period;
 import io.penstock.benchmarks.process.Programs;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,9 +113,7 @@ final class ReadingLoads {
     Round putObject() throws IOException, InterruptedException {
         Path file = folder.resolve("object");
         if (!Files.exists(file)) {
-            byte[] content = new byte[objectBytes()];
-            new Random(1).nextBytes(content);
-            Files.write(file, content);
+            writeObject(file);
         }
         if (created.add(OBJECTS)) {
             nats(cluster.nodes().getFirst(), "object", "add", "files", "--replicas", "3");
@@ -150,6 +149,18 @@ final class ReadingLoads {
                 .await();
         double rate = Math.min(published.rate(), subscriber.await().rate());
         return new Round(rate, (double) (cluster.cpuNanos() - cpu) / messages, 0);
+    }
+
+    /** In chunks, because a scaled object may not fit into the heap. */
+    private void writeObject(Path file) throws IOException {
+        Random random = new Random(1);
+        byte[] chunk = new byte[CHUNK_BYTES];
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (int left = objectBytes(); left > 0; left -= CHUNK_BYTES) {
+                random.nextBytes(chunk);
+                out.write(chunk, 0, Math.min(left, CHUNK_BYTES));
+            }
+        }
     }
 
     private int objectBytes() {
