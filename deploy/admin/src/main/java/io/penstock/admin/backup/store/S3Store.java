@@ -28,6 +28,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.HttpStatusCode;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -301,8 +302,11 @@ final class S3Store implements Store {
 
     /** Whether the server forbids or lacks the request, so that a later run would get the same answer. */
     private static boolean isRefusal(S3Exception e) {
-        return e.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR
-                || e.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+        return switch (e.statusCode()) {
+            case HttpStatusCode.REQUEST_TIMEOUT, HttpStatusCode.THROTTLING -> false;
+            case HttpURLConnection.HTTP_NOT_IMPLEMENTED -> true;
+            default -> e.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR;
+        };
     }
 
     private IOException failure(SdkException cause) {

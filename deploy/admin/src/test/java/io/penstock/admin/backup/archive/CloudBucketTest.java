@@ -158,12 +158,24 @@ class CloudBucketTest {
         }
     }
 
-    @Test
-    void aBackupStaysForTheNextRunWhileTheServerFailsToAbortItsUploads() throws IOException {
-        s3.answerUploadRequestsWith(200, 500);
+    @ParameterizedTest
+    @CsvSource({"200, 500", "200, 408", "429, 204"})
+    void aBackupStaysForTheNextRunWhileRequestsForItsUploadsFail(int listing, int abort) throws IOException {
+        s3.answerUploadRequestsWith(listing, abort);
         try (Store store = withKeys()) {
             String id = begin(store, 1);
             s3.openUpload("p/" + id + "/large");
+
+            prune(store);
+            assertThat(catalog(store).list()).extracting(Catalog.Entry::id).containsExactly(id);
+        }
+    }
+
+    @Test
+    void aBackupStaysForTheNextRunWhileTheListingOfItsVersionsIsThrottled() throws IOException {
+        s3.answerVersionListingsWith(429);
+        try (Store store = withKeys()) {
+            String id = begin(store, 1);
 
             prune(store);
             assertThat(catalog(store).list()).extracting(Catalog.Entry::id).containsExactly(id);
