@@ -92,7 +92,8 @@ read_cluster() {
       echo "WARNING: the Secret $ca_secret is kept, and lacks an authority of $authorities. Add it to the Secret's key $ca_key." >&2
     fi
   elif [ -n "$authorities" ]; then
-    { sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$authorities"; echo; } >"$work/bundle"
+    # Appending to a file without a final newline puts an END and a BEGIN on one line.
+    { awk '{ sub(/-----END CERTIFICATE-----/, "&\n") } 1' "$authorities" | sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p'; echo; } >"$work/bundle"
   else
     : >"$work/bundle"
   fi
@@ -100,16 +101,18 @@ read_cluster() {
 
 # Nothing renews the Secret of the authorities, so it must outlive the certificates that they sign.
 check_authorities() {
-  local line certificate='' facts
+  local line certificate='' facts source=$authorities
+  ! has_secret "$ca_secret" || source="the Secret $ca_secret"
   while IFS= read -r line || [ -n "$line" ]; do
     certificate+=$line$'\n'
     [[ $line == *'END CERTIFICATE'* ]] || continue
-    facts=$(quiet_openssl x509 -noout -subject -enddate <<<"$certificate")
+    facts=$(openssl x509 -noout -subject -enddate <<<"$certificate" 2>/dev/null) || break
     openssl x509 -noout -checkend $((MIN_AUTHORITY_DAYS * 86400)) <<<"$certificate" >/dev/null ||
       echo "WARNING: an authority ends within $MIN_AUTHORITY_DAYS days (${facts//$'\n'/, }), and nothing adds its successor to the Secret" \
         "$ca_secret. For cert-manager, use deploy/helm/examples/authority.yaml." >&2
     certificate=''
   done <"$work/bundle"
+  [[ $certificate != *'BEGIN CERTIFICATE'* ]] || die "$source holds a damaged or incomplete certificate."
 }
 
 read_server() {

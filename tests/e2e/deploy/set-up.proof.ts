@@ -39,9 +39,15 @@ const stored = (name: string, key: string) =>
   kubectl(['get', 'secret', name, '-o', `go-template={{index .data "${key}" | base64decode}}`]);
 
 /** Returns what the script printed. */
-function setUp(exitCode: number, variables: object = {}, values: object = {}, namespace = NAMESPACE): string {
+function setUp(
+  exitCode: number,
+  variables: object = {},
+  values: object = {},
+  namespace = NAMESPACE,
+  ca = 'ca.crt',
+): string {
   writeFileSync(inHome('values.json'), JSON.stringify({ ...VALUES, ...values }));
-  const args = ['-n', namespace, '-f', EXAMPLE, '-f', 'values.json', '--ca', 'ca.crt', '--folder', 'copy'];
+  const args = ['-n', namespace, '-f', EXAMPLE, '-f', 'values.json', '--ca', ca, '--folder', 'copy'];
   const given = { KEYCLOAK_ADMIN_PASSWORD: ODD_PASSWORD, KC_DB_PASSWORD: ODD_PASSWORD, SMTP_PASSWORD: 'smtp' };
   const env = { ...process.env, HOME: inHome('.'), PGUSER: 'admin', PGPASSWORD: 'admin', ...given, ...variables };
   const result = spawnSync(join(CHART, '..', 'set-up.sh'), args, { cwd: inHome('.'), env, encoding: 'utf8' });
@@ -87,6 +93,20 @@ test('missing input is named before anything is made', () => {
   expect(setUp(1, { KC_DB_PASSWORD: '' })).toContain("the backup expects Keycloak's database");
   expect(setUp(1, {}, { mqtt: { host: '' } })).toContain('mqtt.host is required');
   expect(secrets()).toBe('');
+});
+
+test('authorities that were joined without a newline all count, and an incomplete one is named', () => {
+  const own = readFileSync(inHome('ca.crt'), 'utf8');
+  const other = run('openssl', `req -x509 -days 3650 -subj /CN=other -key ${inHome('ca.key')}`.split(' ')).trim();
+  const withBundle = (bundle: string) => {
+    writeFileSync(inHome('joined.pem'), bundle);
+    return setUp(1, { SMTP_PASSWORD: '' }, {}, NAMESPACE, 'joined.pem');
+  };
+  // The script asks for this password after it has verified PostgreSQL's certificate.
+  expect(withBundle(other + own)).toContain('or set SMTP_PASSWORD');
+  for (const bundle of [own + other.slice(0, 200), `${other.slice(0, 200)}\n${own}`]) {
+    expect(withBundle(bundle)).toContain('joined.pem holds a damaged or incomplete certificate');
+  }
 });
 
 test('a failed run can be finished, and makes all that the pods refer to', async () => {
