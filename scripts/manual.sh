@@ -5,7 +5,7 @@ manual_help() {
   cat <<'EOF'
 Usage: ./penstock manual [--serve]
 Builds the manual's site into target/manual. A broken link or anchor fails the build.
-  --serve       then serve it on port 4173 until Ctrl C
+  --serve       then serve it on 127.0.0.1:4173 until Ctrl C
   MANUAL_BASE   the path below which the site is published, such as /penstock; the root by default
 EOF
 }
@@ -36,4 +36,5 @@ suite_manual() (
     ../web-console/scripts/tool.sh eslint --max-warnings 0 --config ../web-console/eslint.config.js src test ./*.ts .vitepress/{config.ts,theme}
 )
 
-suite_manual-browser() (cd "$ROOT/manual" && npm run build && npx playwright test --project=browser)
+# A site that works below a path also works at the root.
+suite_manual-browser() (cd "$ROOT/manual" && export MANUAL_BASE=/penstock && npm run build && npx playwright test --project=browser)

@@ -3,17 +3,16 @@ import { markdown } from '../src/markdown.ts';
 import { nav, sidebar } from '../src/navigation.ts';
 import { options } from '../src/search.ts';
 import { questionsOf, sectionsOf } from '../src/sections.ts';
-import { addressOf, readSources } from '../src/sources.ts';
+import { addressOf, BASE, readSources } from '../src/sources.ts';
 
 const sources = readSources();
 const questions = questionsOf(sources);
-const base = `${process.env.MANUAL_BASE ?? ''}/`.replace(/\/+$/, '/');
 
 export default defineConfig({
   title: 'Penstock',
   description: 'The manual of Penstock, a multi-tenant message broker that speaks the NATS protocol.',
   lang: 'en-GB',
-  base,
+  base: BASE,
   srcDir: 'target/pages',
   cacheDir: 'target/cache',
   outDir: '../target/manual',
@@ -22,7 +21,7 @@ export default defineConfig({
   metaChunk: true,
   // The manual names the addresses of a local stack.
   ignoreDeadLinks: 'localhostLinks',
-  head: [['link', { rel: 'icon', href: `${base}mark.svg` }]],
+  head: [['link', { rel: 'icon', href: `${BASE}mark.svg` }]],
   markdown,
   // The search index is one large script, which loads on the first search.
   vite: { build: { chunkSizeWarningLimit: 2000 } },

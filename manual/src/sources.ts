@@ -5,6 +5,9 @@ import { fileURLToPath } from 'node:url';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
+/** The path below which the site is published, with a slash at both ends. */
+export const BASE = `/${process.env.MANUAL_BASE ?? ''}/`.replace(/\/+/g, '/');
+
 const SOURCES = [
   'docs/README.md',
   'docs/{guide,examples,operations,reference}/*.md',

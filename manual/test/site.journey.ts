@@ -1,28 +1,26 @@
 // The built site in a browser. `./penstock test manual-browser` builds it first.
-import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { test as base, expect } from '@playwright/test';
 import axe from 'axe-core';
-import { serve } from 'vitepress';
-import { ROOT } from '../src/sources.ts';
+import { serve } from '../src/server.ts';
+import { BASE } from '../src/sources.ts';
 import { QUESTIONS } from './questions.ts';
 
 const test = base.extend<object, { site: string }>({
   site: [
     async ({}, provide) => {
-      const { server } = await serve({ root: join(ROOT, 'manual'), port: 0 });
-      await provide(`http://localhost:${(server.address() as AddressInfo).port}`);
+      const [server, address] = await serve(0);
+      await provide(address.slice(0, -1));
       server.close();
     },
     { scope: 'worker' },
   ],
-  // Every test also fails for an error in the browser, and for a request to another host.
+  // Every test also fails for an error in the browser, and for a request that leaves the site.
   page: async ({ page, site }, provide) => {
     const faults: string[] = [];
     page.on('pageerror', (error) => faults.push(error.message));
     page.on('console', (message) => message.type() === 'error' && faults.push(message.text()));
     await page.route(
-      (url) => url.origin !== site,
+      (url) => !url.href.startsWith(site),
       (route) => {
         faults.push(`request to ${route.request().url()}`);
         return route.abort();
@@ -33,15 +31,12 @@ const test = base.extend<object, { site: string }>({
   },
 });
 
-// The preview server would spend seconds on compressing the search index with Brotli.
-test.use({ extraHTTPHeaders: { 'Accept-Encoding': 'gzip' } });
-
 test("the search box has each question's page among its first three results", async ({ page, site }) => {
   await page.goto(site, { waitUntil: 'networkidle' });
   await page.getByRole('button', { name: 'Search' }).click();
   for (const [question, address] of Object.entries(QUESTIONS)) {
     await page.getByRole('searchbox').fill(question);
-    const result = page.locator(`[role=option]:nth-child(-n+3) a[href^="${address}#"]`);
+    const result = page.locator(`[role=option]:nth-child(-n+3) a[href^="${BASE}${address.slice(1)}#"]`);
     await expect(result.first(), question).toBeVisible();
     await page.getByRole('searchbox').clear();
     await expect(page.getByRole('option')).toHaveCount(0);
