@@ -30,13 +30,15 @@ export const markdown: MarkdownOptions = {
     md.disable('emoji');
     const { rules } = md.renderer;
     // VitePress compiles each page as a Vue template, in which two braces would begin an expression.
-    const escape = (text: string) => md.utils.escapeHtml(text).replaceAll('{{', '&#123;&#123;');
-    rules.text = (tokens, i) => escape(tokens[i]?.content ?? '');
-    rules.code_inline = (tokens, i) => `<code>${escape(tokens[i]?.content ?? '')}</code>`;
+    const escapeBraces = (html = '') => html.replaceAll('{{', '&#123;&#123;');
+    for (const name of ['text', 'code_inline', 'code_block']) {
+      const rule = rules[name];
+      rules[name] = (...args) => escapeBraces(rule?.(...args));
+    }
     // As in the console, HTML stays text, except for comments and the anchors of headings and of the provider's pages.
     rules.html_inline = rules.html_block = (tokens, i) => {
       const html = tokens[i]?.content ?? '';
-      return /^(<!--|<a id="|<\/a>|&ZeroWidthSpace;)/.test(html) ? html : escape(html);
+      return /^(<!--|<a id="|<\/a>|&ZeroWidthSpace;)/.test(html) ? html : escapeBraces(md.utils.escapeHtml(html));
     };
   },
 };

@@ -31,6 +31,14 @@ test('a link to a missing page, heading, file or picture is reported', async () 
   ]);
 });
 
+test('braces, entities and tags show as on GitHub', async () => {
+  const html = await render(new Map([['/', '{{a}} `{{b}} &lt;` &lt;c&gt; AT&T <d>\n\n    {{e}}\n']]));
+  expect(html.get('/')).toBe(
+    '<p>&#123;&#123;a}} <code>&#123;&#123;b}} &amp;lt;</code> &lt;c&gt; AT&amp;T &lt;d&gt;</p>\n' +
+      '<pre><code>&#123;&#123;e}}\n</code></pre>\n',
+  );
+});
+
 test('the menus name every page but the two that the header links to', () => {
   const menus = JSON.stringify(sidebar(sources));
   const unlisted = [...sources.keys()].map(addressOf).filter((address) => !menus.includes(`"link":"${address}"`));
