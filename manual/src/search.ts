@@ -9,17 +9,23 @@ const STOP_WORDS = new Set(
 
 /** A word of the manual, and what readers may type for it. */
 const SYNONYMS: [string, string][] = [
+  ['alert', 'notify notification alarm'],
   ['cost', 'price pay'],
   ['delete', 'remove'],
   ['fail', 'down crash die outage'],
   ['kubernetes', 'k8s helm'],
   ['letter', 'dlq poison'],
+  ['limit', 'maximum max largest'],
   ['member', 'teammate colleague'],
   ['move', 'migrate'],
+  ['node', 'server broker'],
   ['organisation', 'organization'],
   ['publish', 'send produce'],
+  ['sign', 'login sso oidc okta entra'],
+  ['speed', 'fast throughput performance benchmark'],
   ['subject', 'topic'],
   ['tls', 'ssl https'],
+  ['webhook', 'callback endpoint'],
 ];
 
 /** Newcomers look for tasks, so the guide comes before the pages for contributors. */

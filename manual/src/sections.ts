@@ -9,13 +9,18 @@ export interface Section {
 }
 
 const SECTION = /<h\d id="(.*?)".*?>(.*?)<\/h\d>(.*?)(?=<h\d id="|$)/gs;
+const CONTENTS_ROW = /^\| \[.+?\]\(([\w-]+)\.md\) \| (.*) \|$/gm;
 
 const withoutTags = (html: string) => html.replace(/<[^>]*>|&ZeroWidthSpace;/g, '').trim();
 
-/** The question that each page of the guide answers, by address, from the guide's table of contents. */
+/** What each page answers, by address, from the tables of contents of the guide and the reference. */
 export function questionsOf(sources: Sources): Map<string, string> {
-  const rows = sources.get('docs/guide/README.md')?.matchAll(/^\| \[.+?\]\(([\w-]+)\.md\) \| (.*) \|$/gm) ?? [];
-  return new Map([...rows].map(([, page, question = '']) => [`/guide/${page}`, question]));
+  return new Map(
+    ['guide', 'reference'].flatMap((part) => {
+      const rows = sources.get(`docs/${part}/README.md`)?.matchAll(CONTENTS_ROW) ?? [];
+      return [...rows].map(([, page, question = '']) => [`/${part}/${page}`, question] as const);
+    }),
+  );
 }
 
 /** The question joins the page's title. Tabs are left out, because the search finds them on their own pages. */

@@ -10,4 +10,8 @@ export const QUESTIONS: Record<string, string> = {
   'can I process messages in order': '/guide/consumers',
   'how do I invite a teammate': '/guide/people-and-roles',
   'what happens when a node goes down': '/guide/streams-and-replicas',
+  'send messages to an HTTP endpoint': '/guide/connectors',
+  'what is the maximum message size': '/reference/limits',
+  'get notified when a consumer falls behind': '/guide/advisor-and-alerts',
+  'log in with Okta': '/guide/sign-in',
 };
