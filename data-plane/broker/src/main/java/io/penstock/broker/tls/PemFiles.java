@@ -13,6 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -25,14 +26,20 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads certificates and private keys from PEM files. Text between the blocks and blocks of other types are skipped, so
  * one file may hold the key and the chain. Every failure is an {@link IllegalArgumentException} that names the file.
  */
 public final class PemFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(PemFiles.class);
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    /** The end of a block with more text on its line, as after joining files that lack a final newline. */
+    private static final Pattern JOINED_END = Pattern.compile("(?m)(-----END [^-\\r\\n]++-----)\\h*+(?!$)");
 
     private PemFiles() {}
 
@@ -115,8 +122,20 @@ public final class PemFiles {
     }
 
     private static List<PemObject> blocks(Path file) {
+        String text = text(file);
+        try {
+            return blocks(file, JOINED_END.matcher(text).replaceAll("$1\n"));
+        } catch (IllegalArgumentException e) {
+            // A file stays usable if its damage is only in a joined block, which the reader skips.
+            List<PemObject> blocks = blocks(file, text);
+            LOG.warn("{}; blocks that begin on the line of another's END are ignored", e.getMessage());
+            return blocks;
+        }
+    }
+
+    private static List<PemObject> blocks(Path file, String text) {
         List<PemObject> blocks = new ArrayList<>();
-        try (PemReader reader = new PemReader(new StringReader(text(file)))) {
+        try (PemReader reader = new PemReader(new StringReader(text))) {
             for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
                 blocks.add(block);
             }

@@ -2,6 +2,7 @@ package io.penstock.support.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -89,7 +90,7 @@ final class Authorities {
             return;
         }
         List<Certificate> trusted = new ArrayList<>(
-                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(now)));
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(separated(now))));
         if (trusted.isEmpty()) {
             throw new CertificateException("it is empty");
         }
@@ -107,6 +108,14 @@ final class Authorities {
         manager = managerOf(store);
         content = now;
         firstEnd = end;
+    }
+
+    /** Repairs PEM files that were joined without a newline or have byte order marks. Latin-1 leaves DER unchanged. */
+    private static byte[] separated(byte[] content) {
+        return new String(content, StandardCharsets.ISO_8859_1)
+                .replace("\u00EF\u00BB\u00BF-----BEGIN", "-----BEGIN")
+                .replaceAll("(-----END CERTIFICATE-----)\\h*", "$1\n")
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static X509ExtendedTrustManager managerOf(KeyStore store) throws GeneralSecurityException {

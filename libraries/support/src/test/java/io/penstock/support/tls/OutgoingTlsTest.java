@@ -140,6 +140,27 @@ class OutgoingTlsTest {
     }
 
     @Test
+    void trustsAuthoritiesThatWereJoinedWithoutANewline() throws Exception {
+        String first = Files.readString(directory.resolve("a.pem")).strip();
+        String second = Files.readString(directory.resolve("b.pem"));
+        for (String between : List.of("", " ", "\uFEFF", "# b\n")) {
+            Path file = Files.writeString(directory.resolve("joined.pem"), first + between + second);
+            OutgoingTls tls = OutgoingTls.of(Optional.of(file));
+
+            assertThat(tls.trustsIssuerOf(keys("a").getCertificateChain("own"))).isTrue();
+            assertThat(tls.trustsIssuerOf(keys("b").getCertificateChain("own"))).isTrue();
+        }
+    }
+
+    @Test
+    void trustsAnAuthorityInDerFormat() throws Exception {
+        X509Certificate[] chain = keys("a").getCertificateChain("own");
+        Path file = Files.write(directory.resolve("a.der"), chain[0].getEncoded());
+
+        assertThat(OutgoingTls.of(Optional.of(file)).trustsIssuerOf(chain)).isTrue();
+    }
+
+    @Test
     void namesAFileWithoutCertificates() {
         assertThatThrownBy(() -> OutgoingTls.of(Optional.of(directory.resolve("a.key"))))
                 .hasMessageContaining("a.key is not a PEM file of certificates");
