@@ -17,10 +17,12 @@ stage_busybox_overlay() {
 stage_broker_overlay() {
   local overlay=$TREE/overlays/broker
   cp -a "$PACKAGING/broker-image" "$overlay"
-  # The official images have the program at these paths.
-  printf '#!/bin/sh\nexec /opt/penstock/bin/nats-server "$@"\n' >"$overlay/nats-server"
+  # The official images have the program and its configuration at these paths.
+  printf '#!/bin/sh\nexec /usr/local/bin/docker-entrypoint.sh nats-server "$@"\n' >"$overlay/nats-server"
   chmod +x "$overlay/nats-server"
   cp "$overlay/nats-server" "$overlay/usr/local/bin"
+  install -D -m 644 "$overlay/usr/local/share/nats-server.conf" "$overlay/etc/nats/nats-server.conf"
+  cp "$overlay/usr/local/share/nats-server.conf" "$overlay"
 }
 
 stage_overlays() {

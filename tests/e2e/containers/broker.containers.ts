@@ -63,8 +63,18 @@ test('it exposes the ports of clients, routes and monitoring', () => {
   expect(Object.keys(ports).sort()).toEqual(['4222/tcp', '6222/tcp', '8222/tcp']);
 });
 
-test('the wget health check passes on a healthy server', async () => {
-  docker('exec', await start([], ['-js', '-m', '8222']), ...HEALTHCHECK);
+test('the usual health checks of nats:alpine pass on a healthy server', async () => {
+  const container = await start([], ['-js', '-m', '8222']);
+  for (const check of [
+    HEALTHCHECK.join(' '),
+    'wget --no-verbose --tries=1 --timeout=2 --spider http://localhost:8222/healthz',
+    'wget -q -T 2 -O - http://localhost:8222/healthz | grep ok',
+    'nc -z localhost 4222',
+    'nc -vz -w 1 127.0.0.1 4222',
+    '! nc -z localhost 4223',
+  ]) {
+    docker('exec', container, 'sh', '-c', check);
+  }
 });
 
 test('the wget health check fails on a node that lacks its cluster', async () => {
@@ -123,6 +133,7 @@ for (const [path, command] of [
   ['/own.conf', ['-c', 'own.conf']],
   ['/own.conf', ['nats-server', '--config=own.conf']],
   ['/tmp/own.conf', ['-c', 'own.conf']],
+  ['/own.conf', ['sh', '-c', 'exec nats-server -c own.conf']],
 ] as const) {
   test(`a configuration at ${path} is read with the arguments [${command.join(' ')}]`, async () => {
     const container = await start(mounted(path, 'server_name: mounted, http_port: 8222'), [...command]);
@@ -130,8 +141,26 @@ for (const [path, command] of [
   });
 }
 
-test('a relative store stays below /tmp', async () => {
-  docker('exec', await start([], ['nats-server', '-js', '-sd', 'store']), 'test', '-d', '/tmp/store/jetstream');
+for (const path of ['nats-server.conf', '/nats-server.conf', '/etc/nats/nats-server.conf']) {
+  test(`the image has the official configuration ${path}`, () => {
+    docker('run', image, '-t', '-c', path);
+  });
+}
+
+test('a relative store is in the volume that is mounted there, as in the official images', async () => {
+  const config = mounted('/etc/nats/own.conf', 'jetstream { store_dir: "./data" }');
+  const container = await start([...config, '--volume', 'store:/data'], ['-c', '/etc/nats/own.conf']);
+  docker('exec', container, 'test', '-d', '/data/jetstream');
+});
+
+test('a relative store that exists in /tmp is still used', async () => {
+  run(['install', '--directory', '--owner', '10001', folder, join(folder, 'data')]);
+  const container = await start(['--volume', `${folder}:/tmp`], ['-js', '-sd', 'data']);
+  docker('exec', container, 'test', '-d', '/tmp/data/jetstream');
+});
+
+test('a relative store can be created beside a relative configuration', async () => {
+  await start(mounted('/own.conf', 'jetstream { store_dir: store }'), ['-c', 'own.conf']);
 });
 
 test('nats-server --signal reaches the server from inside', async () => {
