@@ -9,7 +9,8 @@ x-node: &node
   # Without a limit, each node sizes itself for the whole machine.
   mem_limit: 1g
   healthcheck:
-    test: wget -q --spider http://localhost:8222/healthz
+    # Docker passes on the user's proxy settings, and BusyBox ignores no_proxy.
+    test: wget -Y off -q --spider http://localhost:8222/healthz
     interval: 2s
     start_period: 60s
 
@@ -42,7 +43,8 @@ configs:
       server_name: $$NODE_NAME
       server_tags: [$$NODE_ZONE]
       http_port: 8222
-      jetstream { store_dir: /data, unique_tag: "az:" }
+      # The nodes share one machine, so a warm-up would take processor time from the clients.
+      jetstream { store_dir: /data, unique_tag: "az:", warm_up: false }
       cluster {
         name: penstock
         port: 6222

@@ -43,4 +43,13 @@ test("the guide's stream survives a stopped node and a new start, in three zones
       state: { messages: 2 },
     });
   }
+  expect(compose('logs')).not.toContain('Warm-up');
+});
+
+test('the health check goes past a proxy that Docker passes on', () => {
+  const { services } = JSON.parse(compose('config', '--format', 'json')) as {
+    services: Record<string, { healthcheck: { test: string[] } }>;
+  };
+  const check = services['node-a']?.healthcheck.test[1] ?? 'false';
+  compose('exec', '-T', '--env', 'http_proxy=http://127.0.0.1:9', 'node-a', 'sh', '-c', check);
 });
