@@ -22,7 +22,10 @@ jobs:
           - { architecture: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
-    container: buildpack-deps:bookworm
+    container:
+      image: buildpack-deps:bookworm
+      # The build starts a stack. Its PostgreSQL needs a user namespace, and its processes need a parent that reaps them.
+      options: --init --cap-add SYS_ADMIN
     steps:
       - uses: actions/checkout@v5
         with:
@@ -67,8 +70,14 @@ jobs:
             "penstock/broker:$version" -js -sd /data -m 8222
           curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8222/healthz
           docker exec broker wget -q --spider http://localhost:8222/healthz
+      - name: Start the trial under Docker
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          docker load --input "trial-$version.tar"
+          docker run --detach --name trial --pull never --publish 127.0.0.1:8080:8080 "penstock/trial:$version"
+          curl -fsS --retry 180 --retry-delay 1 --retry-all-errors http://127.0.0.1:8080/healthz
       - if: failure()
-        run: docker logs broker
+        run: docker ps --all --quiet | xargs -r -n 1 docker logs
 
   publish:
     needs: start
