@@ -40,6 +40,10 @@ public final class Volume implements AutoCloseable {
                 Files.writeString(firstStart, "");
                 Folders.remove(root);
                 Files.createDirectory(root);
+            } else if (!Files.exists(home.published())) {
+                lock.close();
+                throw new StackException(
+                        root + " was not made by a trial, and stays as it is. Mount a new volume at " + mount);
             }
             // The pids of an earlier container mean nothing in this one.
             Files.deleteIfExists(home.state());

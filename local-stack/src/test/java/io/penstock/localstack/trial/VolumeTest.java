@@ -1,7 +1,9 @@
 package io.penstock.localstack.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.localstack.home.Published;
 import io.penstock.localstack.home.StackHome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +41,7 @@ class VolumeTest {
         try (Volume volume = Volume.open(home)) {
             Files.writeString(home.secrets(), "{}");
             Files.writeString(home.state(), "{}");
+            Published.DEFAULT.save(home.published());
             volume.markReady();
         }
 
@@ -47,5 +50,16 @@ class VolumeTest {
 
         assertThat(home.secrets()).exists();
         assertThat(home.state()).doesNotExist();
+    }
+
+    @Test
+    void refusesTheHomeOfAnotherStackAndLeavesItAlone() throws IOException {
+        Files.createDirectory(home.root());
+        Files.writeString(home.state(), "{}");
+
+        assertThatThrownBy(() -> Volume.open(home)).hasMessageContaining("was not made by a trial");
+        assertThatThrownBy(() -> Volume.open(home)).hasMessageContaining("was not made by a trial");
+
+        assertThat(home.state()).exists();
     }
 }
