@@ -90,8 +90,7 @@ public final class Keycloak implements Service {
         try {
             RealmUpgrade.run(stack, new KeycloakInstallation(stack).folder());
         } catch (StackException e) {
-            System.err.println(
-                    "penstock: the realm was not updated, so single sign-on may not work: " + e.getMessage());
+            System.err.println("penstock: the realm was not updated, so signing in may not work: " + e.getMessage());
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 final class RealmUpgrade {
     private RealmUpgrade() {}
 
-    /** Runs once for each realm file and database, and when the console's address changes. The marker is beside PostgreSQL's data, so it goes with them. */
+    /** Runs when the realm file, the database or the console's address is new. Its marker is beside PostgreSQL's data. */
     static void run(Stack stack, Path installation) {
         Path applied = stack.home().data("postgres").resolve("realm-applied-" + installation.getFileName());
         if (stack.consoleUrl().equals(read(applied))) {
@@ -35,9 +35,12 @@ final class RealmUpgrade {
                 "PENSTOCK_KEYCLOAK_ADMIN_PASSWORD", stack.secrets().keycloakAdmin(),
                 "PENSTOCK_CONSOLE_CLIENT_SECRET", stack.secrets().consoleClient(),
                 "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET", stack.secrets().adminClient());
-        Detached.run(
-                new ProcessSpec(command, installation, variables), stack.home().log("realm"));
         try {
+            // An interrupted run may have changed the address already.
+            Files.deleteIfExists(applied);
+            Detached.run(
+                    new ProcessSpec(command, installation, variables),
+                    stack.home().log("realm"));
             Files.writeString(applied, stack.consoleUrl());
         } catch (IOException e) {
             throw new StackException(applied + " cannot be written: " + e.getMessage(), e);
