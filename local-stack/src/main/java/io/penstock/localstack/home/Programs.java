@@ -87,7 +87,7 @@ public record Programs(Path root, boolean packaged) {
         return trained("keycloak.sql");
     }
 
-    /** The JVM options with which a service maps its classes instead of loading them. Only the trial image has any. */
+    /** The JVM options with which a service maps its classes and keeps its heap small. Only the trial image has any. */
     public List<String> startUpOptions(String service) {
         return trained(service + ".jsa")
                 .map(classes -> List.of(
@@ -97,7 +97,13 @@ public record Programs(Path root, boolean packaged) {
                         "-Xlog:cds=off",
                         // At its own address, the archive's pages stay in the page cache and are not copied.
                         "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:ArchiveRelocationMode=0"))
+                        "-XX:ArchiveRelocationMode=0",
+                        // Under a memory limit, spare heap would push those pages out, and requests would wait for the
+                        // disk.
+                        "-XX:MaxNewSize=16m",
+                        "-XX:MinHeapFreeRatio=20",
+                        "-XX:MaxHeapFreeRatio=40",
+                        "-XX:TrimNativeHeapInterval=10000"))
                 .orElse(List.of());
     }
 

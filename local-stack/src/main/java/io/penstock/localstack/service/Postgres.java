@@ -147,7 +147,7 @@ public final class Postgres implements Service {
                 "-c",
                 "max_connections=120",
                 "-c",
-                "shared_buffers=64MB"));
+                "shared_buffers=" + (stack.published().isPresent() ? "24MB" : "64MB")));
         return new ProcessSpec(command, StackHome.create(folder), Map.of());
     }
 
