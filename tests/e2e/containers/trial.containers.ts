@@ -175,6 +175,18 @@ test('penstock token gives a token that works outside', async () => {
   inside('penstock status');
 });
 
+test('penstock admin makes a backup', () => {
+  inside('head -c 32 /dev/urandom | base64 >key && chmod 600 key');
+  inside('penstock admin backup create --to backups --key-file key');
+});
+
+test("the demo's failures stay out of the container's log", async () => {
+  const before = logs(container);
+  nats(4222, '--token', printed(/--token (\S+)/), 'stream', 'rm', '--force', 'ORDERS');
+  await expect.poll(() => inside('cat /data/penstock/logs/trial.log')).toContain('An order was not stored');
+  expect(logs(container)).toBe(before);
+});
+
 test('a second container on the volume is refused', () => {
   const { code, output } = attempt(['docker', 'run', ...VOLUME, image]);
   expect(output).toContain('another container uses the volume');

@@ -1,5 +1,7 @@
 package io.penstock.localstack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.penstock.localstack.StackState.Started;
 import io.penstock.localstack.access.StaffLogin;
 import io.penstock.localstack.home.NodePorts;
@@ -14,7 +16,9 @@ import io.penstock.localstack.service.Service;
 import io.penstock.localstack.service.Stack;
 import io.penstock.localstack.trial.Volume;
 import io.penstock.localstack.trial.WebPort;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +96,12 @@ final class TrialCommand implements Callable<Integer> {
         // The hook refers to the volume, so its lock lasts until the services have stopped.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stack, volume)));
         System.out.println("Starting the Penstock trial. It is not for production.");
+        PrintStream errors = System.err;
         try {
             start(stack, volume);
             throw firstEnd(stack);
         } catch (IOException | RuntimeException e) {
+            System.setErr(errors);
             if (exitCode.complete(1)) {
                 throw e;
             }
@@ -111,10 +117,13 @@ final class TrialCommand implements Callable<Integer> {
         new Starter(stack, System.out).start();
         Demo demo = new Demo(stack);
         demo.prepare();
+        // The demo reports each failed order, which would bury the logins in the container's log.
+        System.setErr(
+                new PrintStream(new FileOutputStream(stack.home().log("trial").toFile(), true), true, UTF_8));
         Thread.ofPlatform().daemon().name("demo").start(() -> makeTraffic(stack));
         volume.markReady();
-        printWelcome(stack, demo);
         web.markReady();
+        printWelcome(stack, demo);
     }
 
     /** The trial goes on without traffic, since the user may have deleted the demo or revoked its credential. */
@@ -128,8 +137,8 @@ final class TrialCommand implements Callable<Integer> {
 
     private static void printWelcome(Stack stack, Demo demo) {
         Demo.Login login = demo.login();
-        System.out.printf(
-                """
+        // One write, so that a script that has seen the first line finds the others too.
+        System.out.print("""
 
                 Penstock is up. This trial has one node and no TLS, and is not for production.
 
@@ -143,15 +152,15 @@ final class TrialCommand implements Callable<Integer> {
                   nats --no-context --server %7$s --token %8$s pub --jetstream orders.eu.new hello
                   nats --no-context --server %7$s --token %8$s sub 'orders.>'
 
-                """,
-                stack.consoleUrl(),
-                login.email(),
-                login.password(),
-                StaffLogin.EMAIL,
-                stack.secrets().staffLogin(),
-                stack.mailPageUrl(),
-                stack.clientUrl(),
-                demo.token());
+                """.formatted(
+                        stack.consoleUrl(),
+                        login.email(),
+                        login.password(),
+                        StaffLogin.EMAIL,
+                        stack.secrets().staffLogin(),
+                        stack.mailPageUrl(),
+                        stack.clientUrl(),
+                        demo.token()));
     }
 
     /** Waits until a service ends, and returns the failure to report. */

@@ -22,8 +22,10 @@ final class TrialImage {
                 "lib/billing",
                 "lib/connectors/lib",
                 "lib/connectors",
+                "lib/postgresql-client",
                 "lib/admin/lib",
                 "lib/admin",
+                "bin/penstock-admin",
                 "lib/local-stack");
         return new Image("trial", "penstock", layers, List.of("busybox", "trial"), TrialImage::configure);
     }
