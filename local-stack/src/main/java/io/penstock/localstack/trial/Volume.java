@@ -1,11 +1,15 @@
 package io.penstock.localstack.trial;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.service.Folders;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -15,7 +19,10 @@ public final class Volume implements AutoCloseable {
     /** Exists from the creation of the home until the trial is first ready. It is beside the home, as is the lock. */
     private final Path firstStart;
 
-    private Volume(FileChannel lock, Path firstStart) {
+    private final Path root;
+
+    private Volume(FileChannel lock, Path firstStart, Path root) {
+        this.root = root;
         this.lock = lock;
         this.firstStart = firstStart;
     }
@@ -47,7 +54,7 @@ public final class Volume implements AutoCloseable {
             }
             // The pids of an earlier container mean nothing in this one.
             Files.deleteIfExists(home.state());
-            return new Volume(lock, firstStart);
+            return new Volume(lock, firstStart, root);
         } catch (IOException e) {
             throw new StackException("the volume at " + mount + " cannot be used: " + e, e);
         }
@@ -59,9 +66,34 @@ public final class Volume implements AutoCloseable {
 
     /** From now on, the home is kept. */
     public void markReady() throws IOException {
-        Files.deleteIfExists(firstStart);
-        try (FileChannel folder = FileChannel.open(mount())) {
-            folder.force(true);
+        if (Files.exists(firstStart)) {
+            // A power cut must not leave a kept home without its secrets.
+            syncTree(root);
+            Files.delete(firstStart);
+            sync(mount());
+        }
+    }
+
+    private static void syncTree(Path path) throws IOException {
+        try {
+            if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+                try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+                    for (Path child : children) {
+                        syncTree(child);
+                    }
+                }
+                sync(path);
+            } else if (Files.isRegularFile(path, NOFOLLOW_LINKS)) {
+                sync(path);
+            }
+        } catch (NoSuchFileException _) {
+            // A running service has removed it.
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
         }
     }
 
