@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A request that arrives between two leaders is answered once, and none runs twice. */
+/** A request that arrives between two leaders is answered once, and none that would do harm runs twice. */
 class RequestTakeoverTest {
     private static final String STEP_DOWN = "$JS.API.STREAM.LEADER.STEPDOWN.S";
     private static final String ATOMIC = "\"allow_atomic\":true";
@@ -102,6 +102,40 @@ class RequestTakeoverTest {
         });
 
         assertThat(commits).hasSize(300).allMatch(answer -> answer.payload().contains("10176"));
+    }
+
+    private List<Message> createConsumer(String name, String settings) {
+        String body = "{'stream_name':'S','config':{'ack_policy':'none','inactive_threshold':300000000000,%s}}";
+        return send("$JS.API.CONSUMER.CREATE.S" + name, body.formatted(settings).replace('\'', '"'));
+    }
+
+    @Test
+    void answersReadsAndNewOrderedConsumersThatAKilledLeaderMissed() {
+        List<Message> earlier = send("$JS.API.STREAM.INFO.S", "");
+        cluster.nodes.run(SECOND / 2);
+        cluster.crash(cluster.leader("S"), false);
+        List<Message> info = send("$JS.API.CONSUMER.INFO.S.c", "");
+        List<Message> ordered = createConsumer(".ordered.S.1", "'num_replicas':1,'filter_subject':'S.1'");
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(List.of(earlier, info, ordered))
+                .allSatisfy(got -> assertThat(got)
+                        .singleElement()
+                        .matches(one -> !one.payload().contains("err_code")));
+    }
+
+    @Test
+    void createsNoOtherConsumerThatAKilledLeaderMayHaveCreated() {
+        createConsumer(".deleted", "'num_replicas':1");
+        cluster.nodes.run(SECOND / 50);
+        send("$JS.API.CONSUMER.DELETE.S.deleted", "");
+        cluster.nodes.run(SECOND / 50);
+        cluster.crash(cluster.leader("S"), false);
+        createConsumer("", "'num_replicas':1");
+        createConsumer(".durable", "'num_replicas':1,'durable_name':'durable'");
+        cluster.nodes.run(8 * SECOND);
+
+        assertThat(cluster.api("CONSUMER.NAMES.S", "").path("consumers")).hasToString("[\"c\"]");
     }
 
     @Test

@@ -11,11 +11,13 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.time.ClusterTimeouts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -26,8 +28,11 @@ import java.util.stream.Collectors;
  * runs twice. Owned by the control loop.
  *
  * <p>A request that changes something gets 10008 once it is 1.5 s old, because its client may have timed out and gone
- * on. Nothing is taken over while a node has a link version below 4, or for 5 s after a node went offline: that node
- * may have run the request. A request that was interrupted after it began, such as a sliced purge, gets 10008.
+ * on. Nothing is taken over while a node has a link version below 4. A request that was interrupted after it began, such
+ * as a sliced purge, gets 10008.
+ *
+ * <p>For 5 s after a node is lost, it may have run any kept request. Only {@link RepeatableRequests} that arrived from
+ * about that moment on are then taken over, and their clients may get a second answer.
  */
 public final class RequestTakeover {
     /** The default timeout of most clients. */
@@ -36,6 +41,10 @@ public final class RequestTakeover {
     /** Below the shortest default timeout of a client: a late purge would delete what its client has published since. */
     private static final long MAX_CHANGE_AGE_NANOS = 1_500_000_000L;
 
+    /** A node may not have answered what arrived so long before it was lost. */
+    private static final long UNANSWERED_NANOS = 100_000_000L;
+
+    private static final long QUIET_NANOS = ClusterTimeouts.LINK_QUIET_MILLIS * 1_000_000L;
     private static final long MIN_PAUSE_NANOS = 5_000_000L;
     private static final long MAX_PAUSE_NANOS = 500_000_000L;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -56,6 +65,9 @@ public final class RequestTakeover {
     private final Map<String, Poll> polls = new HashMap<>();
     private final Set<String> waking = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> offlineSince = new HashMap<>();
+
+    /** By member, the last step at which its link was up and not quiet. */
+    private final Map<String, Long> lastHeard = new HashMap<>();
 
     public RequestTakeover(GroupHosts hosts, MetaMachine machine, PeerRpc rpc, String self) {
         this.machine = machine;
@@ -107,6 +119,8 @@ public final class RequestTakeover {
                 .toList();
         offlineSince.keySet().retainAll(offline);
         offline.forEach(node -> offlineSince.putIfAbsent(node, now));
+        lastHeard.keySet().retainAll(machine.state().members());
+        machine.state().members().stream().filter(rpc::hears).forEach(node -> lastHeard.put(node, now));
     }
 
     /** The members that may have run a kept request: all but those that went offline before it arrived. */
@@ -160,21 +174,38 @@ public final class RequestTakeover {
         }
         ours.forEach(entry -> entry.claimed = true);
         List<String> witnesses = witnesses();
-        List<String> peers =
-                witnesses.stream().filter(node -> !node.equals(self)).toList();
+        List<String> peers = witnesses.stream()
+                .filter(node -> !node.equals(self) && rpc.hears(node))
+                .toList();
+        OptionalLong lostAt = witnesses.stream()
+                .filter(node -> !node.equals(self) && !peers.contains(node))
+                .mapToLong(this::lostAt)
+                .min();
         List<Long> fingerprints = ours.stream().map(entry -> entry.fingerprint).toList();
         rpc.askAll(peers, new PeerRequest.Skipped(account, fingerprints, witnesses), TIMEOUT, replies -> {
+            RepeatableRequests repeatable = lostAt.isEmpty() ? null : new RepeatableRequests(skipped.of(account));
             for (Entry entry : ours) {
                 entry.claimed = false;
                 boolean confirmed = replies.size() == peers.size()
                         && replies.values().stream()
                                 .allMatch(reply -> reply.requests().contains(entry.fingerprint));
-                if (confirmed && skipped.remove(entry)) {
+                if (confirmed && lostAt.isEmpty() && skipped.remove(entry)) {
                     runOrRefuse(entry.call);
+                } else if (confirmed
+                        && lostAt.isPresent()
+                        && entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS
+                        && repeatable.contains(entry.call)
+                        && skipped.remove(entry)) {
+                    run(entry.call.heardAt(loop.steady()));
                 }
             }
             poll.timer = loop.schedule(poll.pause, () -> ask(account, poll));
         });
+    }
+
+    /** The earliest time at which a node that is not heard can have stopped. */
+    private long lostAt(String node) {
+        return lastHeard.getOrDefault(node, loop.steady()) - (rpc.online(node) ? QUIET_NANOS : 0);
     }
 
     private void runOrRefuse(ApiCall call) {

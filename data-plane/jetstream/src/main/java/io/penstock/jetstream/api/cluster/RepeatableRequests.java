@@ -1,0 +1,47 @@
+package io.penstock.jetstream.api.cluster;
+
+import io.penstock.jetstream.api.cluster.SkippedRequests.Entry;
+import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.Requests;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Tells which of an account's kept requests do no harm if they run twice: reads, and the creation of a named ordered consumer. */
+final class RepeatableRequests {
+    private static final String CREATE = "$JS.API.CONSUMER.CREATE.";
+    private static final String DELETE = "$JS.API.CONSUMER.DELETE.";
+
+    private final Set<String> deletions;
+
+    RepeatableRequests(Collection<Entry> kept) {
+        this.deletions = kept.stream()
+                .map(entry -> entry.call.subject())
+                .filter(subject -> subject.startsWith(DELETE))
+                .collect(Collectors.toSet());
+    }
+
+    boolean contains(ApiCall call) {
+        return ApiSubjects.onlyReads(call.subject()) || (call.subject().startsWith(CREATE) && createsReader(call));
+    }
+
+    /** A consumer that its client has deleted since must not come back. */
+    private boolean createsReader(ApiCall call) {
+        String[] names = call.subject().substring(CREATE.length()).split("\\.", 3);
+        if (names.length < 2 || deletions.contains(DELETE + names[0] + "." + names[1])) {
+            return false;
+        }
+        try {
+            ConsumerConfig config =
+                    Calls.optional(call, Requests.ConsumerCreate.class, false).config();
+            return config != null && ConsumerRules.isOrderedReader(config);
+        } catch (InvalidJsonException _) {
+            return false;
+        }
+    }
+}
