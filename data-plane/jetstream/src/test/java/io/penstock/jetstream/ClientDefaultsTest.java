@@ -21,6 +21,8 @@ class ClientDefaultsTest {
     private static final JetStreamLimits PLAIN =
             new JetStreamLimits(-1, -1, -1, CONSUMERS, ACK_PENDING, -1, -1, false, Map.of());
     private static final String ORDERED = "'ack_policy':'none','num_replicas':1,'inactive_threshold':300000000000";
+    private static final String RESUMING =
+            ORDERED + ",'deliver_subject':'new','deliver_policy':'by_start_sequence','opt_start_seq':1";
     private static final String GO_DEFAULT = "'durable_name':'go','ack_policy':'explicit','max_ack_pending':65536";
 
     private final TestingMembers cluster = new TestingMembers(3, 3, 3, "").withSoloStreams();
@@ -128,14 +130,52 @@ class ClientDefaultsTest {
         for (int i = 1; i < (ownLimit < 0 ? CONSUMERS : 0); i++) {
             assertThat(consumer(others, "d" + i, "'durable_name':'d" + i + "'")).isZero();
         }
-        String again = ORDERED + ",'deliver_subject':'new','deliver_policy':'by_start_sequence','opt_start_seq':1";
-        assertThat(consumer("K", "new", again)).isEqualTo(10026);
+        assertThat(consumer("K", "new", RESUMING)).isEqualTo(10026);
 
         old.close();
-        assertThat(consumer("K", "new", again)).isZero();
+        assertThat(consumer("K", "new", RESUMING)).isZero();
         assertThat(cluster.api("CONSUMER.NAMES.K", "").toString())
                 .contains("new")
                 .doesNotContain("old");
+    }
+
+    /** Fills the account with watchers of K, kills their leader and deletes one, as nats.go does when it starts again. */
+    private void deleteAWatcherAtTheNextLeader() {
+        stream("K", "");
+        stream("OTHER", "");
+        var _ = cluster.router.client("outside").subscribe("new", _ -> {});
+        for (int i = 0; i < CONSUMERS; i++) {
+            assertThat(consumer("K", "w" + i, RESUMING)).isZero();
+        }
+        cluster.crash(cluster.leader("K"), false);
+        cluster.nodes.run(8 * SECOND);
+        assertThat(error(cluster.api("CONSUMER.DELETE.K.w0", ""))).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"K", "OTHER"})
+    void noOtherConsumerTakesThePlaceOfAWatcherThatStartsAgain(String stream) {
+        deleteAWatcherAtTheNextLeader();
+        assertThat(consumer(stream, "a", "'durable_name':'a'")).isEqualTo(10026);
+        assertThat(consumer("K", "again", RESUMING)).isZero();
+        assertThat(consumer("K", "more", RESUMING)).isEqualTo(10026);
+    }
+
+    @Test
+    void aWatcherStartsAgainAboveALoweredLimit() {
+        deleteAWatcherAtTheNextLeader();
+        cluster.limit(new JetStreamLimits(-1, -1, -1, 1, ACK_PENDING, -1, -1, false, Map.of())
+                .withPolicy(3, true)
+                .withPlan(true, Restriction.NONE));
+        assertThat(consumer("K", "again", RESUMING)).isZero();
+        assertThat(consumer("K", "more", RESUMING)).isEqualTo(10026);
+    }
+
+    @Test
+    void thePlaceOfAWatcherThatDoesNotStartAgainBecomesFree() {
+        deleteAWatcherAtTheNextLeader();
+        cluster.nodes.run(2 * SECOND);
+        assertThat(consumer("OTHER", "a", "'durable_name':'a'")).isZero();
     }
 
     @Test

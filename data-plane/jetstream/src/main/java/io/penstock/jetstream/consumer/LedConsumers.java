@@ -56,6 +56,7 @@ public final class LedConsumers implements StreamEvents {
     private final Standby standby;
     private final ConsumerCounts counts;
     private final UnreadLosses losses;
+    private final KeptPlaces keptPlaces;
 
     private boolean serving;
 
@@ -76,6 +77,7 @@ public final class LedConsumers implements StreamEvents {
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
         this.losses = new UnreadLosses(machine, active);
+        this.keptPlaces = new KeptPlaces(context.loop());
         this.acks = new AckInterest(context, check, new Acks());
     }
 
@@ -199,9 +201,13 @@ public final class LedConsumers implements StreamEvents {
         CopyConsumers.ofExternalCopy(context, name).forEach(check.andThen(one -> inactivity.expire(one.name())));
     }
 
-    /** How many evicted consumers the stream still shows. */
-    public int evicted() {
-        return inactivity.evicted();
+    /** The places that the stream takes under a pooled limit. Evicted consumers take none. */
+    public int pooled() {
+        return machine.consumerTable().pooled() - inactivity.evicted() + keptPlaces.count();
+    }
+
+    public KeptPlaces keptPlaces() {
+        return keptPlaces;
     }
 
     /** Puts all progress into the log now. */

@@ -198,8 +198,9 @@ public final class AccountStreams {
 
     private static StreamAmount amount(QuotaKey key, StreamMachine machine, StreamLeader leader) {
         long amount = key.resource() == QuotaKey.Resource.CONSUMERS
-                ? machine.consumerTable().pooled()
-                        - (leader == null ? 0 : leader.ledConsumers().evicted())
+                ? (leader == null
+                        ? machine.consumerTable().pooled()
+                        : leader.ledConsumers().pooled())
                 : machine.store().localBytes()
                         + (leader == null ? 0 : leader.quota().arrivingBytes());
         return new StreamAmount(machine.config(), machine.generation(), amount, leader != null);

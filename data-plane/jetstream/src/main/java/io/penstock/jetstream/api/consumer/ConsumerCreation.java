@@ -59,6 +59,7 @@ import java.util.function.Consumer;
 public final class ConsumerCreation {
     private static final String NAME_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final String CREATED = "consumer_create_response";
+    private static final int NO_LIMIT = 0;
 
     /** Beyond so many of an account at a time, a check for loops leaves other consumers out. */
     private static final int MOST_LOOP_CHECKS = 256;
@@ -260,7 +261,21 @@ public final class ConsumerCreation {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
-        if (fillsAccountLimit(stream, id, limit) && stream.ledConsumers().evict()) {
+        if (stream.machine().consumer(id) == null && ResumingReaders.claimsPlace(stream, config)) {
+            try {
+                precheck(stream, id, config, action, NO_LIMIT);
+                put(
+                        call,
+                        stream,
+                        id,
+                        config,
+                        record(call, stream, id, config, action, NO_LIMIT),
+                        new AccountQuotas.Hold());
+            } finally {
+                stream.group()
+                        .afterPending(account.name(), stream.ledConsumers().keptPlaces()::release);
+            }
+        } else if (fillsAccountLimit(stream, id, limit) && stream.ledConsumers().evict()) {
             Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action, limit));
             stream.group()
                     .afterPending(account.name(), () -> stream.group().loop().execute(again));
@@ -285,17 +300,15 @@ public final class ConsumerCreation {
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         boolean exists;
         try {
-            exists = precheck(stream, id, config, action, limit);
+            int kept = stream.ledConsumers().keptPlaces().count();
+            exists = precheck(stream, id, config, action, limit > 0 ? Math.max(1, limit - kept) : NO_LIMIT);
         } catch (JsException e) {
             if (ResumingReaders.retry(call, stream, config, e.error())) {
                 return;
             }
             throw e;
         }
-        ByteWriter record =
-                new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
-        boolean promoted = StreamRole.of(stream.machine().config()).isPromoted();
-        byte[] body = (promoted ? record.text(call.askedName(stream.name())) : record).toBytes();
+        byte[] body = record(call, stream, id, config, action, limit);
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
@@ -319,6 +332,14 @@ public final class ConsumerCreation {
             }
         };
         account.quotas().addConsumer(parent, granted, refused);
+    }
+
+    private static byte[] record(
+            ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action, int limit) {
+        ByteWriter record =
+                new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
+        boolean promoted = StreamRole.of(stream.machine().config()).isPromoted();
+        return (promoted ? record.text(call.askedName(stream.name())) : record).toBytes();
     }
 
     /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */
