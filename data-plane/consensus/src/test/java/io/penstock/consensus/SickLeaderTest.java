@@ -1,6 +1,7 @@
 package io.penstock.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -119,6 +120,27 @@ class SickLeaderTest {
         cutOff.set(ALL);
         sick.engine.heed(Fitness.ALL_WELL);
         assertThat(lostOffers).hasValue(2);
+    }
+
+    /** The leader is well, and offers its role to the first of these nodes, which were sick lately. */
+    private CompletableFuture<Void> transferToAvoided(List<String> avoided) {
+        Fitness lately = new Fitness("", false, Set.of(), Set.copyOf(avoided));
+        avoided.forEach(name -> rig.node(name).engine.heed(lately));
+        return CompletableFuture.completedFuture(avoided.getFirst())
+                .thenComposeAsync(sick.group::transferLeadership, sick.loop);
+    }
+
+    @Test
+    void anAvoidedFollowerTakesAnOfferIfTheOtherIsAvoidedToo() {
+        transferToAvoided(others).join();
+        assertThat(rig.leaderWithLease()).isEqualTo(others.getFirst());
+    }
+
+    @Test
+    void anAvoidedFollowerRefusesAnOfferWhileTheOtherIsWell() {
+        assertThatThrownBy(transferToAvoided(others.subList(0, 1))::join)
+                .hasCauseInstanceOf(IllegalStateException.class);
+        assertThat(rig.leaderWithLease()).isEqualTo(sick.name);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -15,6 +16,7 @@ import io.penstock.consensus.Fitness;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.AppliedEntries;
+import io.penstock.consensus.raft.membership.PeerNames;
 import io.penstock.consensus.raft.rpc.AppendLane;
 import io.penstock.consensus.raft.rpc.CompactedPrefix;
 import io.penstock.consensus.raft.rpc.Replies;
@@ -190,7 +192,10 @@ public final class GroupEndpoint {
     void timeoutNow(NodeImpl engine, TimeoutNowRequest now, Replies replies) {
         if (TransferProbe.isQuestion(now)) {
             replies.sendResponse(refusal(state.savedTerm()));
-        } else if (state.mayStand() && elections.acceptsOffer(now.getTerm())) {
+            return;
+        }
+        state.offered(PeerNames.node(PeerId.parsePeer(now.getServerId())), now.getTerm());
+        if (state.mayStand() && elections.acceptsOffer(now.getTerm())) {
             replies.sendIfAny(engine.handleTimeoutNowRequest(
                     now, new RpcRequestClosure(replies, TimeoutNowResponse.getDefaultInstance())));
         } else {

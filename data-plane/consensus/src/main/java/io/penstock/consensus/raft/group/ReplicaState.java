@@ -41,7 +41,12 @@ final class ReplicaState {
     private final MemberLog members;
     private volatile GroupTable.Row row;
     private volatile Set<String> avoided = Set.of();
-    private volatile boolean abstains;
+
+    /** The healthier voters to which this replica leaves elections. */
+    private volatile Set<String> healthier = Set.of();
+
+    /** Up to this term it stands all the same, because the only healthier voter has asked it to. */
+    private volatile long invitedUntil = -1;
 
     ReplicaState(
             NodeContext node, String group, EngineHandle engine, MarkStorage.Copies copies, Runnable membersChanged) {
@@ -156,13 +161,20 @@ final class ReplicaState {
 
     /** False while this replica may have forgotten something, or is sick and leaves elections to the others. */
     boolean willStand() {
-        return remembersAll() && !abstains;
+        return remembersAll() && (healthier.isEmpty() || savedTerm() <= invitedUntil);
     }
 
-    /** Sets the nodes that should not lead, and whether this replica therefore does not stand. */
-    void avoid(Set<String> nodes, boolean abstain) {
+    /** Sets the nodes that should not lead, and the voters for whose sake this replica does not stand. */
+    void avoid(Set<String> nodes, Set<String> healthierVoters) {
         avoided = nodes;
-        abstains = abstain;
+        healthier = healthierVoters;
+    }
+
+    /** The leader of this term offers its role. */
+    void offered(String leader, long term) {
+        if (healthier.equals(Set.of(leader))) {
+            invitedUntil = term + 1;
+        }
     }
 
     boolean isAvoided(String replica) {

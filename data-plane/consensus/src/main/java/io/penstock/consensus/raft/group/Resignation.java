@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +88,7 @@ final class Resignation {
             ledAt = now;
         }
         refusesTerms = fitness.cannotWrite() && !fitness.responsive().isEmpty();
-        state.avoid(fitness.avoided(), abstains(fitness.avoided(), now));
+        state.avoid(fitness.avoided(), healthier(fitness.avoided(), now));
         if (offeredTo != null && term == resignedTerm) {
             offer(offeredTo);
         }
@@ -142,12 +143,15 @@ final class Resignation {
         return bestFirst(logEnds, fitness, ranked);
     }
 
-    private boolean abstains(Set<String> avoided, long now) {
-        return avoided.contains(node.name())
-                && now - ledAt < LEADERLESS_TIMEOUTS * node.timing().electionNanos()
-                && state.members().voters().stream()
-                        .anyMatch(voter ->
-                                !avoided.contains(voter) && node.links().up(voter));
+    /** The voters to which an avoided replica leaves elections, unless the group has lacked a leader for long. */
+    private Set<String> healthier(Set<String> avoided, long now) {
+        if (!avoided.contains(node.name())
+                || now - ledAt >= LEADERLESS_TIMEOUTS * node.timing().electionNanos()) {
+            return Set.of();
+        }
+        return state.members().voters().stream()
+                .filter(voter -> !avoided.contains(voter) && node.links().up(voter))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The voters that work and answer this leader, best first. */
