@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-data-plane</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>penstock-benchmarks</artifactId>
   <name>Penstock benchmarks: whole processes against a reference server</name>
