@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.penstock</groupId>
   <artifactId>penstock-parent</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Penstock</name>
   <description>A managed, multi-tenant message broker that speaks the NATS protocol.</description>

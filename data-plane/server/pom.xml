@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-data-plane</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-server</artifactId>
   <name>Penstock server: configuration, command line, listeners, monitoring</name>

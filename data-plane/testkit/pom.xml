@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-data-plane</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-testkit</artifactId>
   <name>Penstock testkit: wire client, server processes, fault tools</name>

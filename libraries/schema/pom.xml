@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-libraries</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-schema</artifactId>
   <name>Penstock schemas: Avro, Protobuf and JSON Schema</name>
