@@ -71,7 +71,7 @@ func recordedAPI(t *testing.T, release string) *httptest.Server {
 }
 
 func TestReleasedStateAndSchema(t *testing.T) {
-	for _, release := range []string{"096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b"} {
+	for _, release := range []string{"096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b", "46cede61"} {
 		t.Run(release, func(t *testing.T) { checkStateAndSchema(t, release) })
 	}
 }

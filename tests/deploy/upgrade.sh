@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: rolling upgrades of a cluster under load, and services of two releases on one database.
 
-OLDER_RELEASES=(096f7c5 8a3009f f0606c88 f74a985a 3b18ff09)
+OLDER_RELEASES=(096f7c5 8a3009f f0606c88 f74a985a 3b18ff09 306e877b)
 # The whole hash, because git fetches no abbreviated one.
-PREVIOUS_RELEASE=306e877bff4c935c9d7749d8188ba5e08214c4c6
+PREVIOUS_RELEASE=46cede618971e8b35e3d22ae6802c363548b60bb
 # 0.4.0, whose failover mirrors an upgrade must convert.
 # shellcheck disable=SC2034 # the suite regions reads it
 STANDBY_RELEASE=f74a985aa2f29cc95541d071125600ef046396ac

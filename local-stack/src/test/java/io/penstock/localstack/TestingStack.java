@@ -34,7 +34,8 @@ import java.util.stream.Stream;
 final class TestingStack implements AutoCloseable {
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
     static final Path FIXTURES = CHECKOUT.resolve("tests/releases");
-    static final List<String> RELEASES = List.of("096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b");
+    static final List<String> RELEASES =
+            List.of("096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b", "46cede61");
     static final String FIRST_RELEASE = RELEASES.getFirst();
     /** The release that tests/deploy/upgrade.sh builds under the same name. */
     static final String PREVIOUS_RELEASE = RELEASES.getLast();

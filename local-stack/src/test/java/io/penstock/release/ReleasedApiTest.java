@@ -26,7 +26,7 @@ class ReleasedApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b"})
+    @ValueSource(strings = {"096f7c5", "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b", "46cede61"})
     void nothingIsRemovedRetypedOrNewlyRequired(String release) throws IOException {
         JsonNode present = JSON.readTree(
                 Path.of("../control-plane/src/main/openapi/openapi.json").toFile());

@@ -38,10 +38,11 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedStoresWireTest {
     private static final String FIRST_RELEASE = "096f7c5";
     static final List<String> RELEASES =
-            List.of(FIRST_RELEASE, "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b");
+            List.of(FIRST_RELEASE, "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b", "46cede61");
     static final List<String> WITH_REGIONS = RELEASES.subList(1, RELEASES.size());
     static final List<String> WITH_ARCHIVE = RELEASES.subList(2, RELEASES.size());
     static final List<String> WITH_FAILOVER_AND_HOLDS = RELEASES.subList(3, RELEASES.size());
+    static final List<String> WITH_SUPERSESSION = RELEASES.subList(6, RELEASES.size());
     private static final Path FIXTURES = Path.of("../../tests/releases").toAbsolutePath();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ANSWER = Duration.ofSeconds(30);
@@ -128,6 +129,9 @@ class ReleasedStoresWireTest {
                 assertCopiesGoOn(client);
                 if (WITH_FAILOVER_AND_HOLDS.contains(release)) {
                     assertFailoverGoesOn(client);
+                }
+                if (WITH_SUPERSESSION.contains(release)) {
+                    assertRolesStay(client);
                 }
             }
         }
@@ -297,6 +301,17 @@ class ReleasedStoresWireTest {
                 "$JS.API.CONSUMER.INFO.STANDBY_WEST.runner",
                 "",
                 copy -> assertThat(copy.at("/ack_floor/stream_seq").asInt()).isEqualTo(2));
+    }
+
+    /** The consumer `reader` was created on the standby, and the successor of ORPHAN was deleted. */
+    private static void assertRolesStay(Connection client) throws InterruptedException {
+        Message job = next(client, "MOVED_WEST.reader");
+        assertThat(client.request(job.getReplyTo(), null, ANSWER)).isNotNull();
+        awaitMessage(client, "MOVED_WEST", 2, "job 2");
+        assertThat(client.request("ORPHAN", null, ANSWER)).as("a PubAck").isNull();
+        assertThat(ask(client, "$JS.API.STREAM.PROMOTE.ORPHAN", "").has("error"))
+                .isFalse();
+        assertThat(next(client, "ORPHAN.runner").getData()).asString(UTF_8).isEqualTo("job 2");
     }
 
     private static void assertSchemaHolds(Connection client, String stream, int next) {

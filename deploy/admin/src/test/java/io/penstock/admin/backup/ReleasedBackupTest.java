@@ -19,7 +19,8 @@ class ReleasedBackupTest {
         "f0606c88, 8 streams with 13 messages",
         "f74a985a, 8 streams with 13 messages",
         "3b18ff09, 8 streams with 13 messages",
-        "306e877b, 8 streams with 13 messages"
+        "306e877b, 8 streams with 13 messages",
+        "46cede61, 8 streams with 13 messages"
     })
     void decryptsAndVerifiesEveryPart(String release, String contents, @TempDir Path folder) throws Exception {
         String archive = "../../tests/releases/" + release + "/service-backup-test-keys.tar.gz";
