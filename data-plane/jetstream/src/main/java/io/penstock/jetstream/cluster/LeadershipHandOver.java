@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.cluster.hosting.LocalGroup;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
@@ -12,6 +13,7 @@ import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.OnLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Lets other nodes lead everything that this one leads, before it stops. */
@@ -58,14 +60,29 @@ public final class LeadershipHandOver {
         }
         Countdown transfers = new Countdown(done);
         for (LocalGroup group : all) {
-            if (group.log().role() == Role.LEADER && !group.successors().isEmpty()) {
+            Optional<String> successor =
+                    group.log().role() == Role.LEADER ? successor(group.log().replicas()) : Optional.empty();
+            if (successor.isPresent()) {
                 Runnable transferred = transfers.part();
                 group.change(
-                        log -> groups.transfer(log, ""),
+                        log -> groups.transfer(log, successor.get()),
                         control,
                         failure -> control.schedule(failure == null ? LINGER_NANOS : 0, transferred));
             }
         }
         transfers.start();
+    }
+
+    /** The node to transfer to; an empty name leaves the choice to the group. If all are avoided, one must lead anyway. */
+    static Optional<String> successor(List<Replica> replicas) {
+        if (replicas.stream().anyMatch(Replica::canTakeOver)) {
+            return Optional.of("");
+        }
+        List<Replica> others = replicas.stream()
+                .filter(replica -> replica.voter() && !replica.leader() && !replica.offline())
+                .toList();
+        return others.stream().allMatch(Replica::avoided)
+                ? others.stream().filter(Replica::current).map(Replica::node).findFirst()
+                : Optional.empty();
     }
 }
