@@ -183,24 +183,36 @@ public final class RequestTakeover {
                 .min();
         List<Long> fingerprints = ours.stream().map(entry -> entry.fingerprint).toList();
         rpc.askAll(peers, new PeerRequest.Skipped(account, fingerprints, witnesses), TIMEOUT, replies -> {
-            RepeatableRequests repeatable = lostAt.isEmpty() ? null : new RepeatableRequests(skipped.of(account));
-            for (Entry entry : ours) {
-                entry.claimed = false;
-                boolean confirmed = replies.size() == peers.size()
-                        && replies.values().stream()
-                                .allMatch(reply -> reply.requests().contains(entry.fingerprint));
-                if (confirmed && lostAt.isEmpty() && skipped.remove(entry)) {
-                    runOrRefuse(entry.call);
-                } else if (confirmed
-                        && lostAt.isPresent()
-                        && entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS
-                        && repeatable.contains(entry.call)
-                        && skipped.remove(entry)) {
-                    run(entry.call.heardAt(loop.steady()));
-                }
+            ours.forEach(entry -> entry.claimed = false);
+            if (replies.size() == peers.size()) {
+                List<Entry> confirmed = ours.stream()
+                        .filter(entry -> replies.values().stream()
+                                .allMatch(reply -> reply.requests().contains(entry.fingerprint)))
+                        .toList();
+                takeOver(account, confirmed, lostAt);
             }
             poll.timer = loop.schedule(poll.pause, () -> ask(account, poll));
         });
+    }
+
+    /** @param lostAt present if a node that could not confirm may have run the requests */
+    private void takeOver(String account, List<Entry> confirmed, OptionalLong lostAt) {
+        if (lostAt.isEmpty()) {
+            for (Entry entry : confirmed) {
+                if (skipped.remove(entry)) {
+                    runOrRefuse(entry.call);
+                }
+            }
+            return;
+        }
+        RepeatableRequests repeatable = new RepeatableRequests(skipped.of(account));
+        for (Entry entry : confirmed) {
+            if (entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS
+                    && repeatable.contains(entry.call)
+                    && skipped.remove(entry)) {
+                run(entry.call.heardAt(loop.steady()));
+            }
+        }
     }
 
     /** The earliest time at which a node that is not heard can have stopped. */
