@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.jetstream.consumer.ack.AckCounts;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
@@ -14,6 +15,8 @@ import io.penstock.protocol.jetstream.ConsumerStatus;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Says why a consumer does not advance, and what it waits for. Valid within one turn.
@@ -34,8 +37,39 @@ record Diagnosis(
     /** @param reason empty when the consumer is not stalled */
     record Stall(String reason, String detail) {}
 
+    /** See {@link LedConsumers#status}. */
+    ConsumerStatus status(ConsumerLeader consumer, ConsumerCounts counts, long after, int limit) {
+        ConsumerState live = consumer.live();
+        boolean hasLetters = live.deadLetters() != null || live.features().hasDeadLetters();
+        ConsumerStatus.DeadLetters letters = hasLetters ? consumer.deadLetters().letterStatus() : null;
+        Stall stall = stall(letters);
+        List<ConsumerStatus.Pending> page = new ArrayList<>();
+        PendingSet.Entry entry = live.pending().from(after + 1);
+        long last = after;
+        for (; entry != null && page.size() < limit; entry = entry.next()) {
+            page.add(pending(entry));
+            last = entry.streamSequence();
+        }
+        AckCounts counted = counts.shown(consumer.name());
+        return new ConsumerStatus(
+                context.streamName(),
+                consumer.name(),
+                stall.reason(),
+                stall.detail(),
+                counted.acks(),
+                counted.naks(),
+                counted.terms(),
+                counted.redeliveries(),
+                GoTime.instant(counts.since(live)),
+                counted.latency(),
+                letters,
+                hasLetters ? consumer.deadLetters().redriveStatus() : null,
+                page,
+                entry == null || limit == 0 ? null : Long.toString(last));
+    }
+
     /** @param letters null without dead letters */
-    Stall stall(ConsumerStatus.DeadLetters letters) {
+    private Stall stall(ConsumerStatus.DeadLetters letters) {
         ConsumerState live = progress.live();
         ConsumerConfig config = live.config();
         long deliverable = Math.max(0, undelivered) + live.pending().queued();
@@ -119,7 +153,7 @@ record Diagnosis(
                                 live.filter().patterns().stream().anyMatch(filter -> Subjects.overlap(own, filter)));
     }
 
-    ConsumerStatus.Pending pending(PendingSet.Entry entry) {
+    private ConsumerStatus.Pending pending(PendingSet.Entry entry) {
         RedrivenMessage redriven = progress.live().redriven(entry.streamSequence());
         String subject = redriven == null ? context.store().subjectOf(entry.streamSequence()) : redriven.subject();
         long age = context.loop().steady() - acks.deliveredAt(entry);

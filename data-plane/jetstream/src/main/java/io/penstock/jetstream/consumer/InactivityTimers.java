@@ -97,10 +97,17 @@ final class InactivityTimers {
             Countdown countdown = new Countdown(consumer.name());
             schedule(countdown, Math.min(threshold, LONGEST_WAIT) + firstCheckDelay(consumer.config()));
             countdowns.add(countdown);
-            if (ConsumerRules.isOrderedReader(consumer.config())) {
+            if (isEvictable(consumer.config())) {
                 readers.add(consumer.name());
             }
         }
+    }
+
+    /** A watcher with the default threshold expires soon anyway. Until then its client may be reconnecting. */
+    private static boolean isEvictable(ConsumerConfig config) {
+        return ConsumerRules.isOrderedReader(config)
+                && (config.deliverSubject().isEmpty()
+                        || config.inactiveThreshold() > ConsumerConfigRules.EPHEMERAL_THRESHOLD);
     }
 
     /** nats-server adds nothing for a push consumer that sets its own threshold. */
@@ -163,6 +170,10 @@ final class InactivityTimers {
 
     int evicted() {
         return evicted.size();
+    }
+
+    boolean isEvicted(String name) {
+        return evicted.contains(name);
     }
 
     /** A request or an acknowledgement came. */

@@ -4,7 +4,6 @@ import io.penstock.broker.internal.Resent;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.PromotionCheck;
-import io.penstock.jetstream.consumer.ack.AckCounts;
 import io.penstock.jetstream.consumer.ack.AckInterest;
 import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
@@ -16,14 +15,12 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
-import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ConsumerStatus;
-import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import io.penstock.protocol.jetstream.RetentionPolicy;
@@ -56,7 +53,7 @@ public final class LedConsumers implements StreamEvents {
     private final Standby standby;
     private final ConsumerCounts counts;
     private final UnreadLosses losses;
-    private final KeptPlaces keptPlaces;
+    private final ReservedSlots reservedSlots;
 
     private boolean serving;
 
@@ -77,7 +74,7 @@ public final class LedConsumers implements StreamEvents {
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
         this.losses = new UnreadLosses(machine, active);
-        this.keptPlaces = new KeptPlaces(context.loop());
+        this.reservedSlots = new ReservedSlots(context.group());
         this.acks = new AckInterest(context, check, new Acks());
     }
 
@@ -201,13 +198,13 @@ public final class LedConsumers implements StreamEvents {
         CopyConsumers.ofExternalCopy(context, name).forEach(check.andThen(one -> inactivity.expire(one.name())));
     }
 
-    /** The places that the stream takes under a pooled limit. Evicted consumers take none. */
+    /** The slots that the stream takes under a pooled limit. Evicted consumers take none. */
     public int pooled() {
-        return machine.consumerTable().pooled() - inactivity.evicted() + keptPlaces.count();
+        return machine.consumerTable().pooled() - inactivity.evicted() + reservedSlots.count();
     }
 
-    public KeptPlaces keptPlaces() {
-        return keptPlaces;
+    public ReservedSlots reservedSlots() {
+        return reservedSlots;
     }
 
     /** Puts all progress into the log now. */
@@ -420,6 +417,9 @@ public final class LedConsumers implements StreamEvents {
         if (leader != null) {
             leader.stop("Consumer Deleted");
         }
+        if (!inactivity.isEvicted(state.name())) {
+            reservedSlots.removed(state);
+        }
         inactivity.remove(state.name());
         counts.remove(state.name());
         watches.remove(state.name());
@@ -527,34 +527,7 @@ public final class LedConsumers implements StreamEvents {
      * @param after the key of the pending set behind which the list of pending messages begins
      */
     public ConsumerStatus status(ConsumerLeader consumer, long undelivered, long after, int limit) {
-        Diagnosis diagnosis = consumer.diagnosis(undelivered);
-        ConsumerState live = consumer.live();
-        boolean hasLetters = live.deadLetters() != null || live.features().hasDeadLetters();
-        ConsumerStatus.DeadLetters letters = hasLetters ? consumer.deadLetters().letterStatus() : null;
-        Diagnosis.Stall stall = diagnosis.stall(letters);
-        List<ConsumerStatus.Pending> pending = new ArrayList<>();
-        PendingSet.Entry entry = live.pending().from(after + 1);
-        long last = after;
-        for (; entry != null && pending.size() < limit; entry = entry.next()) {
-            pending.add(diagnosis.pending(entry));
-            last = entry.streamSequence();
-        }
-        AckCounts counted = counts.shown(consumer.name());
-        return new ConsumerStatus(
-                context.streamName(),
-                consumer.name(),
-                stall.reason(),
-                stall.detail(),
-                counted.acks(),
-                counted.naks(),
-                counted.terms(),
-                counted.redeliveries(),
-                GoTime.instant(counts.since(live)),
-                counted.latency(),
-                letters,
-                hasLetters ? consumer.deadLetters().redriveStatus() : null,
-                pending,
-                entry == null || limit == 0 ? null : Long.toString(last));
+        return consumer.diagnosis(undelivered).status(consumer, counts, after, limit);
     }
 
     /** Runs a read on the pool, in turn with those of the account's consumers, and then {@code done} on the loop. */

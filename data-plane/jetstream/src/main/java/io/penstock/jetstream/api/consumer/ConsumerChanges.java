@@ -12,7 +12,6 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -39,14 +38,12 @@ public final class ConsumerChanges {
         StreamLeader stream = Calls.stream(call, streamName);
         stream.ledConsumers()
                 .forgetCopy(name, one -> BucketReaders.checkExisting(call, streamName, one.name(), one.config()));
-        ConsumerState consumer = ConsumerRequests.consumer(stream, name).live();
-        ConsumerConfig config = consumer.config();
+        ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         BucketReaders.checkExisting(call, streamName, name, config);
         byte[] body = new ByteWriter(32).text(name).toBytes();
         DeferredCleanup.propose(
                 stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
                     if (result == ApplyResult.Status.DONE) {
-                        ResumingReaders.deleted(stream, consumer);
                         Responder.success(call, "consumer_delete_response");
                         call.account().advisories().consumer("DELETED", streamName, name, "delete");
                         AuditEvents.consumer(call, "delete", streamName, config);

@@ -18,6 +18,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.ReservedSlots;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
@@ -261,19 +262,14 @@ public final class ConsumerCreation {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
-        if (stream.machine().consumer(id) == null && ResumingReaders.claimsPlace(stream, config)) {
+        ReservedSlots slots = stream.ledConsumers().reservedSlots();
+        if (stream.machine().consumer(id) == null && slots.claim(config)) {
             try {
                 precheck(stream, id, config, action, NO_LIMIT);
-                put(
-                        call,
-                        stream,
-                        id,
-                        config,
-                        record(call, stream, id, config, action, NO_LIMIT),
-                        new AccountQuotas.Hold());
+                byte[] body = record(call, stream, id, config, action, NO_LIMIT);
+                put(call, stream, id, config, body, new AccountQuotas.Hold());
             } finally {
-                stream.group()
-                        .afterPending(account.name(), stream.ledConsumers().keptPlaces()::release);
+                stream.group().afterPending(account.name(), slots::release);
             }
         } else if (fillsAccountLimit(stream, id, limit) && stream.ledConsumers().evict()) {
             Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action, limit));
@@ -300,8 +296,8 @@ public final class ConsumerCreation {
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         boolean exists;
         try {
-            int kept = stream.ledConsumers().keptPlaces().count();
-            exists = precheck(stream, id, config, action, limit > 0 ? Math.max(1, limit - kept) : NO_LIMIT);
+            int reserved = stream.ledConsumers().reservedSlots().count();
+            exists = precheck(stream, id, config, action, limit > 0 ? Math.max(1, limit - reserved) : NO_LIMIT);
         } catch (JsException e) {
             if (ResumingReaders.retry(call, stream, config, e.error())) {
                 return;
