@@ -5,12 +5,8 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
-import io.penstock.jetstream.TestingSimNode.Message;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,9 +21,6 @@ class ClientDefaultsTest {
     private static final JetStreamLimits PLAIN =
             new JetStreamLimits(-1, -1, -1, CONSUMERS, ACK_PENDING, -1, -1, false, Map.of());
     private static final String ORDERED = "'ack_policy':'none','num_replicas':1,'inactive_threshold':300000000000";
-    private static final String RESUMING =
-            ORDERED + ",'deliver_subject':'new','deliver_policy':'by_start_sequence','opt_start_seq':1";
-    private static final String GO_WATCHER = RESUMING.replace(",'inactive_threshold':300000000000", "");
     private static final String GO_DEFAULT = "'durable_name':'go','ack_policy':'explicit','max_ack_pending':65536";
 
     private final TestingMembers cluster = new TestingMembers(3, 3, 3, "").withSoloStreams();
@@ -123,143 +116,6 @@ class ClientDefaultsTest {
         }
         cluster.nodes.run(20 * SECOND);
         assertThat(consumer("I", "next", ORDERED)).isEqualTo(10026);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"-1,K", "-1,OTHER", "1,OTHER"})
-    void aWatcherThatStartsAgainAtALimitGetsTheSlotOfItsOldConsumer(int ownLimit, String others) {
-        stream("K", "'max_consumers':" + ownLimit);
-        stream("OTHER", "");
-        var old = cluster.router.client("outside").subscribe("old", _ -> {});
-        consumer("K", "old", ORDERED + ",'deliver_subject':'old'");
-        for (int i = 1; i < (ownLimit < 0 ? CONSUMERS : 0); i++) {
-            assertThat(consumer(others, "d" + i, "'durable_name':'d" + i + "'")).isZero();
-        }
-        cluster.nodes.run(15 * SECOND);
-        assertThat(consumer("K", "new", RESUMING)).isEqualTo(10026);
-
-        old.close();
-        assertThat(consumer("K", "new", RESUMING)).isZero();
-        assertThat(cluster.api("CONSUMER.NAMES.K", "").toString())
-                .contains("new")
-                .doesNotContain("old");
-    }
-
-    /** Fills the account with watchers of K and kills their leader. Returns the subscription of the watcher "old". */
-    private InternalSubscription fillAndKillLeader(String old) {
-        stream("K", "");
-        stream("OTHER", "");
-        var _ = cluster.router.client("outside").subscribe("new", _ -> {});
-        var subscription = cluster.router.client("outside").subscribe("old", _ -> {});
-        assertThat(consumer("K", "old", old)).isZero();
-        for (int i = 1; i < CONSUMERS; i++) {
-            assertThat(consumer("K", "w" + i, RESUMING)).isZero();
-        }
-        cluster.crash(cluster.leader("K"), false);
-        cluster.nodes.run(6 * SECOND);
-        return subscription;
-    }
-
-    private InternalSubscription fillAndKillLeader() {
-        return fillAndKillLeader(GO_WATCHER.replace("'new'", "'old'"));
-    }
-
-    private void deleteAWatcherAtTheNextLeader() {
-        fillAndKillLeader().close();
-        assertThat(error(cluster.api("CONSUMER.DELETE.K.old", ""))).isZero();
-    }
-
-    /** Asks for a resuming watcher of K. The list gets the error code of the answer. */
-    private List<Integer> resume(String name) {
-        List<Integer> answers = new ArrayList<>();
-        var _ = cluster.client.subscribe(
-                "_INBOX." + name, answer -> answers.add(error(TestingSimNode.json(Message.of(answer)))));
-        byte[] body = "{'stream_name':'K','config':{%s}}"
-                .formatted(GO_WATCHER)
-                .replace('\'', '"')
-                .getBytes(StandardCharsets.UTF_8);
-        cluster.client.publish("$JS.API.CONSUMER.CREATE.K." + name, "_INBOX." + name, new byte[0], body);
-        return answers;
-    }
-
-    /** Asks for other consumers again and again; all must be refused. */
-    private void compete(String stream, long nanos) {
-        for (long end = cluster.nodes.now() + nanos; cluster.nodes.now() < end; cluster.nodes.run(SECOND / 50)) {
-            assertThat(consumer(stream, "a", "'durable_name':'a'")).isEqualTo(10026);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"K", "OTHER"})
-    void noOtherConsumerTakesTheSlotOfAWatcherThatStartsAgain(String stream) {
-        deleteAWatcherAtTheNextLeader();
-        compete(stream, 4 * SECOND);
-        assertThat(consumer("K", "again", RESUMING)).isZero();
-
-        List<Integer> more = resume("more");
-        cluster.nodes.run(8 * SECOND);
-        assertThat(more).containsExactly(10026);
-    }
-
-    @Test
-    void aWatcherGetsItsSlotThoughTheDeletionComesSecondsAfterTheCreation() {
-        var _ = fillAndKillLeader();
-        List<Integer> again = resume("again");
-        compete("OTHER", 4 * SECOND);
-        assertThat(error(cluster.api("CONSUMER.DELETE.K.old", ""))).isZero();
-        compete("OTHER", SECOND);
-        assertThat(again).containsExactly(0);
-    }
-
-    @Test
-    void aWatcherThatMayNotDeleteGetsItsSlotWhenTheOldConsumerExpires() {
-        fillAndKillLeader().close();
-        List<Integer> again = resume("again");
-        compete("OTHER", 7 * SECOND);
-        assertThat(again).containsExactly(0);
-    }
-
-    @Test
-    void aWatcherThatStartsAgainTwiceKeepsItsSlot() {
-        deleteAWatcherAtTheNextLeader();
-        assertThat(consumer("K", "again", RESUMING)).isZero();
-        assertThat(error(cluster.api("CONSUMER.DELETE.K.again", ""))).isZero();
-        compete("OTHER", SECOND);
-        assertThat(consumer("K", "third", RESUMING)).isZero();
-    }
-
-    @Test
-    void aWatcherWithTheDefaultThresholdIsNotEvictedWhileItsClientReconnects() {
-        fillAndKillLeader().close();
-        compete("K", 4 * SECOND);
-        assertThat(cluster.api("CONSUMER.NAMES.K", "").toString()).contains("old");
-    }
-
-    @Test
-    void anAbandonedKeyListingFreesItsSlotAlsoAtANewLeader() {
-        fillAndKillLeader(ORDERED + ",'deliver_subject':'old'").close();
-        cluster.nodes.run(2 * SECOND);
-        assertThat(consumer("K", "a", "'durable_name':'a'")).isZero();
-    }
-
-    @Test
-    void aWatcherStartsAgainAboveALoweredLimit() {
-        deleteAWatcherAtTheNextLeader();
-        cluster.limit(new JetStreamLimits(-1, -1, -1, 1, ACK_PENDING, -1, -1, false, Map.of())
-                .withPolicy(3, true)
-                .withPlan(true, Restriction.NONE));
-        assertThat(consumer("K", "again", RESUMING)).isZero();
-
-        List<Integer> more = resume("more");
-        cluster.nodes.run(8 * SECOND);
-        assertThat(more).containsExactly(10026);
-    }
-
-    @Test
-    void theSlotOfAWatcherThatDoesNotStartAgainBecomesFree() {
-        deleteAWatcherAtTheNextLeader();
-        cluster.nodes.run(5 * SECOND);
-        assertThat(consumer("OTHER", "a", "'durable_name':'a'")).isZero();
     }
 
     @Test

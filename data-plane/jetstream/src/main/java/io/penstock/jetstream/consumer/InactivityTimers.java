@@ -129,6 +129,8 @@ final class InactivityTimers {
             Countdown countdown = countdowns.get(readers.removeFirst());
             if (isAbandoned(countdown)) {
                 evicted.add(countdown.name);
+                context.slots()
+                        .evicted(context.machine().consumer(countdown.name).config());
                 delete(countdown);
             } else {
                 readers.add(countdown.name);

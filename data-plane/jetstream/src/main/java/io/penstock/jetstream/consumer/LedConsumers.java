@@ -9,6 +9,7 @@ import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
+import io.penstock.jetstream.consumer.context.ReservedSlots;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
@@ -53,7 +54,6 @@ public final class LedConsumers implements StreamEvents {
     private final Standby standby;
     private final ConsumerCounts counts;
     private final UnreadLosses losses;
-    private final ReservedSlots reservedSlots;
 
     private boolean serving;
 
@@ -68,13 +68,13 @@ public final class LedConsumers implements StreamEvents {
             BooleanSupplier moving,
             PromotionCheck check) {
         this.standby = new Standby(account, machine, check);
-        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver);
+        ReservedSlots slots = new ReservedSlots(group.context().loop(), machine);
+        this.context = new ConsumerContext(group, account, machine, slots, moving, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
         this.losses = new UnreadLosses(machine, active);
-        this.reservedSlots = new ReservedSlots(context.group());
         this.acks = new AckInterest(context, check, new Acks());
     }
 
@@ -200,11 +200,13 @@ public final class LedConsumers implements StreamEvents {
 
     /** The slots that the stream takes under a pooled limit. Evicted consumers take none. */
     public int pooled() {
-        return machine.consumerTable().pooled() - inactivity.evicted() + reservedSlots.count();
+        return machine.consumerTable().pooled()
+                - inactivity.evicted()
+                + context.slots().count();
     }
 
     public ReservedSlots reservedSlots() {
-        return reservedSlots;
+        return context.slots();
     }
 
     /** Puts all progress into the log now. */
@@ -314,6 +316,7 @@ public final class LedConsumers implements StreamEvents {
                 || (!subject.isEmpty() && context.account().hasInterest(Subjects.fromUtf8(subject)))) {
             activate(consumer);
         } else {
+            context.slots().unsubscribed(config);
             watches.add(consumer);
         }
     }
@@ -418,7 +421,7 @@ public final class LedConsumers implements StreamEvents {
             leader.stop("Consumer Deleted");
         }
         if (!inactivity.isEvicted(state.name())) {
-            reservedSlots.removed(state);
+            context.slots().removed(state.config());
         }
         inactivity.remove(state.name());
         counts.remove(state.name());

@@ -18,7 +18,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
-import io.penstock.jetstream.consumer.ReservedSlots;
+import io.penstock.jetstream.consumer.context.ReservedSlots;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
@@ -266,7 +266,7 @@ public final class ConsumerCreation {
         if (stream.machine().consumer(id) == null && slots.claim(config)) {
             try {
                 precheck(stream, id, config, action, NO_LIMIT);
-                byte[] body = record(call, stream, id, config, action, NO_LIMIT);
+                byte[] body = record(call, stream, id, config, action, slots.limit(limit));
                 put(call, stream, id, config, body, new AccountQuotas.Hold());
             } finally {
                 stream.group().afterPending(account.name(), slots::release);
@@ -298,6 +298,9 @@ public final class ConsumerCreation {
         try {
             int reserved = stream.ledConsumers().reservedSlots().count();
             exists = precheck(stream, id, config, action, limit > 0 ? Math.max(1, limit - reserved) : NO_LIMIT);
+            if (!exists && limit > 0 && reserved >= limit && ConsumerRules.counts(config)) {
+                throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
+            }
         } catch (JsException e) {
             if (ResumingReaders.retry(call, stream, config, e.error())) {
                 return;
@@ -310,7 +313,9 @@ public final class ConsumerCreation {
             return;
         }
         Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
+        Runnable endWait = ResumingReaders.beginWait(stream, config);
         Consumer<AccountQuotas.Hold> granted = hold -> {
+            endWait.run();
             put(call, stream, id, config, body, hold);
             stream.group().afterPending(account.name(), arrived);
         };
@@ -319,6 +324,7 @@ public final class ConsumerCreation {
             return;
         }
         Consumer<ApiError> refused = error -> {
+            endWait.run();
             arrived.run();
             // A request for the same consumer may have taken the last place meanwhile.
             if (stream.machine().consumer(id) != null) {

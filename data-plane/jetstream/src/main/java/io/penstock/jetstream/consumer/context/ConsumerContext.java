@@ -27,6 +27,7 @@ public record ConsumerContext(
         ConsumerGroup shared,
         AccountContext account,
         StreamMachine machine,
+        ReservedSlots slots,
         BooleanSupplier moving,
         BooleanSupplier handingOver) {
     public GroupContext group() {
