@@ -169,6 +169,28 @@ class ResumingWatchersTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void keyListingsBesideResumingWatchersUseUpNoSlots(boolean afterRefusal) {
+        cluster.create("K", 3, "");
+        assertThat(await(watch("w", WATCHER))).isZero();
+        if (afterRefusal) {
+            limit(1);
+            List<Integer> again = resume("w", WATCHER);
+            delete("w");
+            assertThat(await(again)).isZero();
+            limit(LIMIT);
+        }
+        for (int round = 0; round < 20; round++) {
+            assertThat(await(watch("keys" + round, WATCHER))).isZero();
+            List<Integer> resumed = watch("r" + round, WATCHER + AT_SEQUENCE);
+            delete("keys" + round);
+            assertThat(await(resumed)).isZero();
+            delete("r" + round);
+            cluster.nodes.run(SECOND / 10);
+        }
+    }
+
     @Test
     void anApplicationThatRestartsAtANewLeaderGetsItsSlotsBack() {
         fill(-1, WATCHER);

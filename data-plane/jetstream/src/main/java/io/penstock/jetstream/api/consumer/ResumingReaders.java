@@ -57,7 +57,7 @@ final class ResumingReaders {
             return false;
         }
         slots.beginWait();
-        slots.extend();
+        slots.refused();
         // Not every library deletes its old consumer.
         stream.ledConsumers().evict();
         MemoryLedger.Share memory = stream.account().shared().memory();

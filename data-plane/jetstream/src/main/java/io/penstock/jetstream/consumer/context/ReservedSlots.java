@@ -5,14 +5,18 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
+import java.util.ArrayDeque;
 
 /**
  * Passes the slots of one stream's removed watchers to their replacements, ahead of other new consumers. A slot is one
  * unit of a consumer limit. Slots are reserved only while replacements ask for them. Owned by the loop.
  */
 public final class ReservedSlots {
-    /** Reservations end so long after the last replacement was refused or took a slot. */
-    private static final long RESERVED_NANOS = 3_000_000_000L;
+    /** A slot that nobody claims becomes free after this time. */
+    private static final long SLOT_NANOS = 3_000_000_000L;
+
+    /** Slots are reserved for this long after a refusal, because other replacements may follow in the account's queue. */
+    private static final long PERIOD_NANOS = 7_000_000_000L;
 
     /** A client asks for the replacement within this time after the old consumer has lost its subscriber. */
     private static final long REPLACED_WITHIN_NANOS = 5_000_000_000L;
@@ -20,14 +24,16 @@ public final class ReservedSlots {
     private final GroupLoop loop;
     private final StreamMachine machine;
 
+    /** When each unclaimed slot becomes free, the oldest first. */
+    private final ArrayDeque<Long> deadlines = new ArrayDeque<>(0);
+
     private long unsubscribedAt = Long.MIN_VALUE;
-    private long reservedUntil = Long.MIN_VALUE;
+    private long periodEnd = Long.MIN_VALUE;
     private int waiting;
-    private int unclaimed;
     private int claimed;
 
-    /** How many consumers the stream had when the first replacement began to wait. */
-    private int consumersBefore;
+    /** How many slots the stream had when the period or the latest wait began. */
+    private int slotsBefore;
 
     public ReservedSlots(GroupLoop loop, StreamMachine machine) {
         this.loop = loop;
@@ -57,8 +63,9 @@ public final class ReservedSlots {
 
     /** A resuming watcher waits for a slot until {@link #endWait}. */
     public void beginWait() {
-        if (waiting++ == 0 && !isReserving()) {
-            consumersBefore = machine.consumerTable().counted(machine.config(), _ -> true);
+        waiting++;
+        if (!inPeriod()) {
+            slotsBefore = slots();
         }
     }
 
@@ -66,41 +73,34 @@ public final class ReservedSlots {
         waiting--;
     }
 
-    /** Begins to reserve slots, or goes on for longer. */
-    public void extend() {
-        unclaimed = isReserving() ? unclaimed : 0;
-        reservedUntil = loop.steady() + RESERVED_NANOS;
+    /** A limit has refused a waiting watcher. */
+    public void refused() {
+        if (!inPeriod()) {
+            periodEnd = loop.steady() + PERIOD_NANOS;
+        }
     }
 
-    private boolean isReserving() {
-        return loop.steady() < reservedUntil;
-    }
-
-    /** A consumer was deleted or has expired. Its replacement may still be in the account's queue. */
+    /** A consumer was deleted or has expired. Watchers that came during the period, such as key listings, add no slot. */
     public void removed(ConsumerConfig config) {
         unsubscribed(config);
-        if (isWatcher(config) && (waiting > 0 || isReserving())) {
-            if (!isReserving()) {
-                extend();
-            }
-            unclaimed++;
+        if (isWatcher(config) && (unclaimed() < waiting || (inPeriod() && slots() < slotsBefore))) {
+            deadlines.add(loop.steady() + SLOT_NANOS);
         }
     }
 
     /** Most evicted consumers have no replacement, so they reserve no more slots than are waited for. */
     public void evicted(ConsumerConfig config) {
-        if (count() - claimed < waiting) {
+        if (unclaimed() < waiting) {
             removed(config);
         }
     }
 
     /** Takes a slot for a resuming watcher, if there is one. The slot counts until {@link #release}. */
     public boolean claim(ConsumerConfig config) {
-        if (count() == claimed || !resumes(config)) {
+        if (unclaimed() == 0 || !resumes(config)) {
             return false;
         }
-        extend();
-        unclaimed--;
+        deadlines.remove();
         claimed++;
         return true;
     }
@@ -111,10 +111,26 @@ public final class ReservedSlots {
 
     /** The stream's limit for a claimed slot: a stream above a lowered limit keeps its number of consumers. */
     public int limit(int configured) {
-        return configured > 0 ? Math.max(configured, consumersBefore) : configured;
+        return configured > 0 ? Math.max(configured, slotsBefore) : configured;
     }
 
     public int count() {
-        return claimed + (isReserving() ? unclaimed : 0);
+        return claimed + unclaimed();
+    }
+
+    private boolean inPeriod() {
+        return loop.steady() < periodEnd;
+    }
+
+    /** Leaves out the claimed slots, whose consumers may be in the table already. */
+    private int slots() {
+        return machine.consumerTable().counted(machine.config(), _ -> true) + unclaimed();
+    }
+
+    private int unclaimed() {
+        while (!deadlines.isEmpty() && deadlines.element() <= loop.steady()) {
+            deadlines.remove();
+        }
+        return deadlines.size();
     }
 }
