@@ -219,6 +219,26 @@ class ResumingWatchersTest {
     }
 
     @Test
+    void evictionsForTheAccountLetNoStreamPassItsLimit() {
+        cluster.create("K", 3, "\"max_consumers\":4");
+        List<String> names = List.of("a", "b", "c");
+        for (String name : names) {
+            assertThat(await(watch("w" + name, PYTHON_WATCHER))).isZero();
+            assertThat(await(durable("OTHER", "o" + name))).isZero();
+        }
+        subscriptions.values().forEach(InternalSubscription::close);
+        cluster.nodes.run(2 * SECOND);
+
+        List<List<Integer>> answers = new ArrayList<>();
+        names.forEach(name -> answers.add(watch("r" + name, PYTHON_WATCHER + AT_SEQUENCE)));
+        cluster.nodes.run(SECOND / 20);
+        limit(100);
+        names.forEach(name -> answers.add(durable("K", "d" + name)));
+        answers.forEach(this::await);
+        assertThat(consumers()).isEqualTo(4);
+    }
+
+    @Test
     void reservationsLetNoStreamPassItsLimit() {
         fill(3, WATCHER);
         List<Integer> again = resume("w0", WATCHER);

@@ -68,7 +68,7 @@ public final class LedConsumers implements StreamEvents {
             BooleanSupplier moving,
             PromotionCheck check) {
         this.standby = new Standby(account, machine, check);
-        ReservedSlots slots = new ReservedSlots(group.context().loop(), machine);
+        ReservedSlots slots = new ReservedSlots(group.context().loop(), this::countWithoutEvicted);
         this.context = new ConsumerContext(group, account, machine, slots, moving, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
@@ -203,6 +203,10 @@ public final class LedConsumers implements StreamEvents {
         return machine.consumerTable().pooled()
                 - inactivity.evicted()
                 + context.slots().count();
+    }
+
+    private int countWithoutEvicted() {
+        return machine.consumerTable().counted(machine.config(), _ -> true) - inactivity.evicted();
     }
 
     public ReservedSlots reservedSlots() {

@@ -1,11 +1,11 @@
 package io.penstock.jetstream.consumer.context;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
 import java.util.ArrayDeque;
+import java.util.function.IntSupplier;
 
 /**
  * Passes the slots of one stream's removed watchers to their replacements, ahead of other new consumers. A slot is one
@@ -22,7 +22,7 @@ public final class ReservedSlots {
     private static final long REPLACED_WITHIN_NANOS = 5_000_000_000L;
 
     private final GroupLoop loop;
-    private final StreamMachine machine;
+    private final IntSupplier consumers;
 
     /** When each unclaimed slot becomes free, the oldest first. */
     private final ArrayDeque<Long> deadlines = new ArrayDeque<>(0);
@@ -35,9 +35,10 @@ public final class ReservedSlots {
     /** How many slots the stream had when the period or the latest wait began. */
     private int slotsBefore;
 
-    public ReservedSlots(GroupLoop loop, StreamMachine machine) {
+    /** @param consumers counts the stream's consumers without the evicted ones, whose slots may be reserved already */
+    public ReservedSlots(GroupLoop loop, IntSupplier consumers) {
         this.loop = loop;
-        this.machine = machine;
+        this.consumers = consumers;
     }
 
     /** Whether this is a watcher that goes on at a sequence, as a replacement does. */
@@ -124,7 +125,7 @@ public final class ReservedSlots {
 
     /** Leaves out the claimed slots, whose consumers may be in the table already. */
     private int slots() {
-        return machine.consumerTable().counted(machine.config(), _ -> true) + unclaimed();
+        return consumers.getAsInt() + unclaimed();
     }
 
     private int unclaimed() {
