@@ -34,8 +34,13 @@ public record Replica(
         this(node, voter, leader, current, lag, lastSeenNanos, offline, null, false);
     }
 
+    /** Whether this is a voting follower whose node can be reached. */
+    public boolean onlineFollower() {
+        return voter && !leader && !offline;
+    }
+
     /** Whether the leader can transfer to this replica now. */
     public boolean canTakeOver() {
-        return voter && !leader && current && !offline && !avoided;
+        return onlineFollower() && current && !avoided;
     }
 }

@@ -74,7 +74,7 @@ final class ReplicaAccess {
         }
         List<String> nodes = ((RaftGroup) group.log())
                 .replicas().stream()
-                        .filter(replica -> replica.voter() && !replica.leader() && !replica.offline())
+                        .filter(Replica::onlineFollower)
                         .filter(replica -> replica.canTakeOver() || !leaving)
                         .map(Replica::node)
                         .toList();

@@ -78,9 +78,7 @@ public final class LeadershipHandOver {
         if (replicas.stream().anyMatch(Replica::canTakeOver)) {
             return Optional.of("");
         }
-        List<Replica> others = replicas.stream()
-                .filter(replica -> replica.voter() && !replica.leader() && !replica.offline())
-                .toList();
+        List<Replica> others = replicas.stream().filter(Replica::onlineFollower).toList();
         return others.stream().allMatch(Replica::avoided)
                 ? others.stream().filter(Replica::current).map(Replica::node).findFirst()
                 : Optional.empty();

@@ -73,9 +73,8 @@ public final class StepDowns {
         if (group.nearlyFull()) {
             return CompletableFuture.completedFuture(successor);
         }
-        List<Replica> others = raft.replicas().stream()
-                .filter(r -> r.voter() && !r.leader() && !r.offline())
-                .toList();
+        List<Replica> others =
+                raft.replicas().stream().filter(Replica::onlineFollower).toList();
         // If all others are avoided, every commit waits for one of them anyway.
         boolean allAvoided = !others.isEmpty() && others.stream().allMatch(Replica::avoided);
         List<String> able = others.stream()
