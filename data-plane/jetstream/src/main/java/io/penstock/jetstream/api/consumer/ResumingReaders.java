@@ -30,7 +30,7 @@ final class ResumingReaders {
 
     private ResumingReaders() {}
 
-    /** Reserves the slot of the old consumer if it goes while the account's consumers are counted. Returns what ends that. */
+    /** Marks a resuming watcher as waiting during the account's quota check. The caller runs the result when the check ends. */
     static Runnable beginWait(StreamLeader stream, ConsumerConfig config) {
         if (!waits(stream, config)) {
             return () -> {};

@@ -32,7 +32,7 @@ public final class ReservedSlots {
     private int waiting;
     private int claimed;
 
-    /** How many slots the stream had when the period or the latest wait began. */
+    /** The stream's consumers and unclaimed slots when a wait began. It stays fixed for {@link #PERIOD_NANOS} after a refusal. */
     private int slotsBefore;
 
     /** @param consumers counts the stream's consumers without the evicted ones, whose slots may be reserved already */
@@ -57,7 +57,7 @@ public final class ReservedSlots {
         }
     }
 
-    /** Whether a resuming watcher that was asked for at this time may replace another, or must be a new one. */
+    /** Whether a request that arrived at this time may be for a replacement: a watcher lost its subscriber lately. */
     public boolean mayReplace(long heard) {
         return unsubscribedAt >= heard - REPLACED_WITHIN_NANOS;
     }
@@ -81,7 +81,7 @@ public final class ReservedSlots {
         }
     }
 
-    /** A consumer was deleted or has expired. Watchers that came during the period, such as key listings, add no slot. */
+    /** Reserves the slot of a deleted or expired watcher. The cap keeps short-lived key listings from piling up slots. */
     public void removed(ConsumerConfig config) {
         unsubscribed(config);
         if (isWatcher(config) && (unclaimed() < waiting || (inPeriod() && slots() < slotsBefore))) {
