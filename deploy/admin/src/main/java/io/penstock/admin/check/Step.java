@@ -4,7 +4,7 @@ package io.penstock.admin.check;
 enum Step {
     LOGIN(
             "make a login in Keycloak",
-            "Check Keycloak's URL and certificate, and that realm apply ran with the control plane's client secret."),
+            "Check Keycloak's URL and certificate, and that realm apply ran with the control plane's client secret after Keycloak's last upgrade."),
     SIGN_IN(
             "sign in to the console",
             "Check the console's DNS name, load balancer and certificate, the console's client secret, and the control plane's log."),

@@ -21,6 +21,12 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Calls Keycloak's admin API. Paths are below {@code /admin}. For one thread. */
 final class AdminApi {
+    /** The client with which the control plane calls the admin API. */
+    static final String CONTROL_PLANE = "penstock-control-plane";
+
+    /** Keycloak 26.8.2 and later refuse a token without this client scope. Earlier versions do not have the scope. */
+    static final String SCOPE = "kc-admin-api";
+
     private static final Duration CALL_LIMIT = Duration.ofMinutes(2);
     private static final Duration RETRY_GAP = Duration.ofSeconds(1);
     private static final int SHOWN_CHARACTERS = 300;
@@ -99,10 +105,24 @@ final class AdminApi {
                 return answer;
             }
             signIn();
-            return send(request(method, path, body));
+            answer = send(request(method, path, body));
+            if (answer.statusCode() == 401) {
+                throw newTokenRefused();
+            }
+            return answer;
         } catch (IOException e) {
             throw unreachable(e);
         }
+    }
+
+    private AdminException newTokenRefused() {
+        String client = grant.get("client_id");
+        String remedy = CONTROL_PLANE.equals(client)
+                ? "Run penstock-admin realm apply or helm upgrade, which adds it."
+                : "Add it in the realm " + loginRealm + ", under Clients > " + client + " > Client scopes.";
+        return new AdminException("Keycloak issues a token to the client " + client
+                + ", but its admin API refuses that token with 401. Since Keycloak 26.8.2, the client needs " + SCOPE
+                + " as a default client scope. " + remedy);
     }
 
     private HttpRequest.Builder request(String method, String path, Object body) {

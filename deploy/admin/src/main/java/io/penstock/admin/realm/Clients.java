@@ -95,6 +95,22 @@ final class Clients {
         return all;
     }
 
+    /** Makes a scope of the realm a default scope of the client. Does nothing if the realm lacks that scope. */
+    void giveScope(JsonNode client, String name) {
+        if (Fields.texts(client.path("defaultClientScopes")).contains(name)) {
+            return;
+        }
+        Fields.with(api.get(realm + "/client-scopes"), "name", name).ifPresent(scope -> {
+            String id = scope.path("id").asText();
+            // Keycloak silently keeps a scope optional that is assigned already.
+            if (Fields.texts(client.path("optionalClientScopes")).contains(name)) {
+                api.delete(path(client) + "/optional-client-scopes/" + id);
+            }
+            api.put(path(client) + "/default-client-scopes/" + id, null);
+            report.accept("client " + client.path("clientId").asText() + ": scope " + name);
+        });
+    }
+
     /** Lets realm roles appear in the client's tokens. */
     void showRoles(JsonNode client, List<String> names) {
         String mappings = path(client) + "/scope-mappings/realm";

@@ -42,6 +42,7 @@ final class Realm {
         for (JsonNode client : shipped.path("clients")) {
             clients.update(present.get(client.path("clientId").asText()), (ObjectNode) client);
         }
+        clients.giveScope(present.get(AdminApi.CONTROL_PLANE), AdminApi.SCOPE);
         new Brokering(api, path, this::changed).apply(clients);
         out.accept("The realm " + definition.name() + (changes == 0 ? " was" : " is now") + " up to date.");
     }

@@ -24,7 +24,7 @@ public final class TemporaryLogin {
                 "grant_type",
                 "client_credentials",
                 "client_id",
-                "penstock-control-plane",
+                AdminApi.CONTROL_PLANE,
                 "client_secret",
                 clientSecret);
         this.api = new AdminApi(http, Addresses.keycloak(keycloakUrl), REALM, grant);

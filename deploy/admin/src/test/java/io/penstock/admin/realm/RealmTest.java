@@ -179,6 +179,58 @@ class RealmTest {
     }
 
     @Test
+    void givesTheControlPlaneTheAdminScopeOfAnUpgradedKeycloak() {
+        plane.putArray("defaultClientScopes").add("basic").add("roles");
+        has("/client-scopes", "[{'name':'roles','id':'r'},{'name':'kc-admin-api','id':'k'}]");
+
+        assertThat(apply(URL, "one", true)).containsExactly("PUT /clients/p/default-client-scopes/k");
+        assertThat(said).contains("Applied: client penstock-control-plane: scope kc-admin-api");
+    }
+
+    @Test
+    void turnsAnOptionalAdminScopeIntoADefaultOne() {
+        plane.putArray("defaultClientScopes").add("roles");
+        plane.putArray("optionalClientScopes").add("kc-admin-api");
+        has("/client-scopes", "[{'name':'kc-admin-api','id':'k'}]");
+
+        assertThat(apply(URL, "one", true))
+                .containsExactly(
+                        "DELETE /clients/p/optional-client-scopes/k", "PUT /clients/p/default-client-scopes/k");
+    }
+
+    @Test
+    void leavesAKeycloakWithoutTheAdminScopeAlone() {
+        plane.putArray("defaultClientScopes").add("basic").add("roles");
+        has("/client-scopes", "[{'name':'roles','id':'r'}]");
+
+        assertThat(apply(URL, "one", true)).isEmpty();
+    }
+
+    @Test
+    void anImportedRealmGivesTheAdminScopeOnlyToTheControlPlane() {
+        assertThat(Fields.texts(plane.path("defaultClientScopes"))).contains("kc-admin-api");
+        assertThat(console.toString()).doesNotContain("kc-admin-api");
+    }
+
+    @Test
+    void namesTheScopeThatAnOperatorsAdminClientLacks() {
+        keycloak.answer("GET /x", 401, json("{'error':'HTTP 401 Unauthorized'}"));
+        AdminApi own = new AdminApi(HTTP, keycloak.url(), "master", Map.of("client_id", "deployer"));
+
+        assertThatThrownBy(() -> own.get("/realms/penstock/x"))
+                .hasMessageContainingAll("needs kc-admin-api", "realm master, under Clients > deployer");
+    }
+
+    @Test
+    void theCheckNamesTheScopeThatTheControlPlaneLacks() {
+        keycloak.answer("POST /realms/penstock/protocol/openid-connect/token", "{'access_token':'t'}");
+        keycloak.answer("POST /users", 401, json("{'error':'HTTP 401 Unauthorized'}"));
+
+        assertThatThrownBy(new TemporaryLogin(HTTP, keycloak.url(), "two")::create)
+                .hasMessageContainingAll("penstock-control-plane", "needs kc-admin-api", "realm apply");
+    }
+
+    @Test
     void signsInAgainOnceAfterARefusal() {
         keycloak.answer(TOKEN, "{'access_token':'fresh'}");
         keycloak.answer("GET /x", 401, json("{}"));
