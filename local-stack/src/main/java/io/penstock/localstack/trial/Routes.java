@@ -14,8 +14,13 @@ record Routes(Published published, Ports ports, String mailSecret) {
     /** Paths that a service might resolve to another first segment: with dot segments, an empty first one or an escape in it. */
     private static final Pattern AMBIGUOUS = Pattern.compile("(?i)^//|^/[^/]*%|/(\\.|%2e){1,2}(/|;|$)");
 
-    /** Keycloak gets only plain segments below Penstock's realm and the themes, so neither /admin nor the realm master. */
-    private static final Pattern SIGN_IN = Pattern.compile("/(realms/penstock|resources)(/[\\w.~@-]+)*/?");
+    /**
+     * Keycloak gets only the paths that a sign-in with OpenID Connect needs, with plain segments. In the shipped version, a
+     * SAML request can end the process, and each invented theme name takes disk space.
+     */
+    private static final Pattern SIGN_IN = Pattern.compile(
+            "/(realms/penstock/(protocol/openid-connect|login-actions|broker|\\.well-known)"
+                    + "|resources/[\\w.-]+/(login/penstock|common/keycloak))(/[\\w.~@-]+)+");
 
     private static final Pattern INTERNAL = Pattern.compile("/(q|internal|admin|realms|resources)([/;].*)?");
     private static final Pattern MAIL = Pattern.compile("/mail(?:/([^/]*)(/.*)?)?");

@@ -37,6 +37,9 @@ class RoutesTest {
     @ValueSource(
             strings = {
                 "/realms/penstock/protocol/openid-connect/auth",
+                "/realms/penstock/.well-known/openid-configuration",
+                "/realms/penstock/login-actions/authenticate",
+                "/resources/x1/common/keycloak/img/favicon.ico",
                 "/realms/penstock/broker/org_1-a/endpoint",
                 "/resources/x1/login/penstock/css/penstock.css"
             })
@@ -50,6 +53,17 @@ class RoutesTest {
         "/admin/realms/penstock/users, 404",
         "/realms/master/protocol/openid-connect/token, 404",
         "/realms/penstock2, 404",
+        "/realms/penstock/protocol/saml, 404",
+        "/realms/penstock/protocol/saml/resolve, 404",
+        "/realms/penstock/protocol/saml;a/descriptor, 404",
+        "/realms/penstock/protocol/%73aml, 404",
+        "/realms/penstock/protocol/openid-connect/../saml, 400",
+        "/realms/penstock/clients-registrations/saml2-entity-descriptor, 404",
+        "/realms/penstock/account, 404",
+        "/resources/x1/login/invented/css/login.css, 404",
+        "/resources/x1/LOGIN/penstock/css/penstock.css, 404",
+        "/resources/x1/admin/keycloak.v2/assets/main.js, 404",
+        "/resources/penstock/login/en, 404",
         "/realms/penstock/..%2Fmaster, 404",
         "/realms/penstock/../master, 400",
         "/resources/%2E%2e/admin, 400",
