@@ -12,7 +12,10 @@ console:
   host: console.example.com
   ingress:
     className: haproxy
-    annotations: {haproxy.org/server-ssl: "true"}
+    annotations:
+      haproxy.org/server-ssl: "true"
+      # An import may take ten minutes to answer.
+      haproxy.org/timeout-server: 10m
 client:
   host: nats.example.com
   # Have the load balancers preserve clients' addresses, or set proxyProtocol.
