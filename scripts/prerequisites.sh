@@ -74,6 +74,14 @@ has_mosquitto() { on_path mosquitto_pub && PATH=$PATH:/usr/sbin:$TOOLS/conda-mos
 has_terraform() { CHECKPOINT_DISABLE=1 version_at_least 1.14 terraform version; }
 has_node() { on_path npm && version_at_least 26 node -v; }
 
+has_busybox() {
+  local folder
+  for folder in "$TOOLS"/busybox/{usr/,}bin; do
+    if ! on_path busybox && [ -x "$folder/busybox" ]; then export PATH=$PATH:$folder; fi
+  done
+  on_path busybox
+}
+
 has_go() {
   local folder
   for folder in /usr/local/go/bin /usr/lib/go*/bin; do
@@ -162,15 +170,24 @@ system_command() {
   if on_path apt-get; then echo "$1apt-get update && $1apt-get install -y $2"; else echo "$1dnf install -y $2"; fi
 }
 
-# conda-forge has no Chromium. This unpacks Debian's package and the libraries that the machine lacks, without root.
-unpack_chromium() {
-  local home=$TOOLS/chromium package
+# Unpacks packages of apt, and the libraries that the machine lacks, without root. $1: the folder; the rest are the packages.
+unpack_packages() {
+  local home=$1 package
+  shift
   local apt=(apt-get -q -y -o "Dir::State::Lists=$home/apt/lists" -o "Dir::Cache=$home/apt" -o Debug::NoLocking=1)
   mkdir -p "$home"/apt/{lists,archives}/partial && "${apt[@]}" update &&
-    "${apt[@]}" install --download-only --reinstall --no-install-recommends chromium-headless-shell chromium-common fonts-liberation ||
+    "${apt[@]}" install --download-only --reinstall --no-install-recommends "$@" ||
     return 1
   for package in "$home"/apt/archives/*.deb; do dpkg -x "$package" "$home" || return 1; done
-  rm -r "$home/apt"
+  dpkg-deb --field "$home/apt/archives/$1"_*.deb >"$home/control" && rm -r "$home/apt"
+}
+
+# conda-forge has neither BusyBox nor Chromium.
+unpack_busybox() { unpack_packages "$TOOLS/busybox" busybox; }
+
+unpack_chromium() {
+  local home=$TOOLS/chromium
+  unpack_packages "$home" chromium-headless-shell chromium-common fonts-liberation || return 1
   echo '<fontconfig><include ignore_missing="yes">/etc/fonts/fonts.conf</include><dir prefix="relative">usr/share/fonts</dir>
     <cachedir prefix="xdg">fontconfig</cachedir></fontconfig>' >"$home/fonts.conf"
   cat >"$home/run" <<'LAUNCHER'
@@ -191,6 +208,7 @@ installation_way() {
   elif [ -n "$packages" ] && is_root; then echo system
   elif [ -n "$conda" ] && conda_client >/dev/null; then echo conda
   elif [ "$1" = chromium ] && is_debian; then echo unpack
+  elif [ "$1" = busybox ] && on_path apt-get; then echo unpack
   elif [ -n "$packages" ]; then echo sudo
   elif [ -n "$conda" ]; then echo micromamba
   else echo manual
@@ -231,7 +249,7 @@ require() {
   for tool in "${missing[@]}"; do
     case $(installation_way "$tool") in
       system) packages+=" $(system_packages "$tool")" ;;
-      unpack) step "Unpacking Debian's Chromium into $TOOLS/chromium" unpack_chromium ;;
+      unpack) step "Unpacking $(prerequisite "$tool" title) into $TOOLS/$tool" "unpack_$tool" ;;
       conda)
         read -ra specification <<<"$(prerequisite "$tool" conda)"
         conda_install "$(conda_home "${specification[0]}")" "${specification[@]}"
@@ -253,6 +271,7 @@ suite_tools() {
     console-browser | manual-browser) echo node chromium ;;
     provider | provider-core) echo go terraform ;;
     build) echo java maven node ;;
+    packager) echo java maven ;;
     *) echo java maven node go kill openssl ;;
   esac
   case $1 in

@@ -6,7 +6,7 @@ SHIPPED_MODULES=data-plane/server,data-plane/move-in,data-plane/connectors,accou
 
 # Prints "package URL, tab, licence" for what neither Maven nor npm lists. The licence may be empty.
 other_components() {
-  local package meta file
+  local package
   printf 'pkg:generic/openjdk@%s\tGPL-2.0-only WITH Classpath-exception-2.0\n' "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")"
   printf 'pkg:maven/org.keycloak/keycloak-quarkus-dist@%s?type=zip\tApache-2.0\n' "$(pom_value keycloak.version)"
   printf 'pkg:generic/postgresql@%s\tPostgreSQL\n' "$(pom_value "postgres-$ARCH.version" | cut -d. -f1,2)"
@@ -17,10 +17,18 @@ other_components() {
   for package in $({ [ "$BASE" != scratch ] || base_packages; { type -P busybox; postgres_client_files; } | debian_packages_of; } | sort -u); do
     dpkg-query --show --showformat "pkg:deb/$(sed -n 's/^ID=//p' /etc/os-release)/\${Package}@\${Version}\t\n" "$package"
   done
-  meta=$POSTGRES_BIN/../conda-meta
-  [ -d "$meta" ] || return 0
-  postgres_client_files | while IFS= read -r file; do grep -lF "/${file##*/}\"" "$meta"/*.json || true; done |
-    sort -u | sed 's|.*/\(.*\)-\([^-]*\)-[^-]*\.json$|pkg:conda/\1@\2?channel=conda-forge\t|'
+  if busybox_is_unpacked; then
+    printf 'pkg:deb/%s/busybox@%s\t\n' "$(sed -n 's/^ID=//p' /etc/os-release)" "$(sed -n 's/^Version: //p' "$TOOLS/busybox/control")"
+  fi
+  { postgres_client_files | conda_packages_of "$POSTGRES_BIN/../conda-meta"
+    printf '%s\n' "$STAGE"/runtime/lib/*.so.* | conda_packages_of "$JAVA_HOME/../../conda-meta"; } | sort -u
+}
+
+# Prints the packages that hold the files on standard input. $1: the conda-meta of an environment; it need not exist.
+conda_packages_of() {
+  local file
+  while IFS= read -r file; do grep -lsF "/${file##*/}\"" "$1"/*.json || true; done |
+    sed 's|.*/\(.*\)-\([^-]*\)-[^-]*\.json$|pkg:conda/\1@\2?channel=conda-forge\t|'
 }
 
 package_bom() {

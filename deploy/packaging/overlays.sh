@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Sourced by package.sh: the files that single images have outside /opt/penstock. Image.java names each image's overlays.
 
+busybox_is_unpacked() { [[ $(type -P busybox) == "$TOOLS/busybox/"* ]]; }
+
 # Health checks and Testcontainers' probes expect Alpine's tools, such as wget, awk and grep.
 stage_busybox_overlay() {
   local overlay=$TREE/overlays/busybox busybox applet
@@ -11,7 +13,12 @@ stage_busybox_overlay() {
     echo '#!/usr/local/bin/busybox' >"$overlay/usr/local/bin/$applet"
   done
   chmod +x "$overlay"/usr/local/bin/*
-  describe_packages "$overlay" "$(debian_packages_of <<<"$busybox")"
+  if busybox_is_unpacked; then
+    install -D -m 644 "$TOOLS/busybox/control" "$overlay/var/lib/dpkg/status.d/busybox"
+    install -D -m 644 "$TOOLS/busybox/usr/share/doc/busybox/copyright" "$overlay/usr/share/doc/busybox/copyright"
+  else
+    describe_packages "$overlay" "$(debian_packages_of <<<"$busybox")"
+  fi
 }
 
 stage_broker_overlay() {

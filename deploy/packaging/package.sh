@@ -25,11 +25,6 @@ PARTS="archive broker images provider chart bom javadoc"
 # shellcheck source=deploy/packaging/bom.sh
 . "$PACKAGING/bom.sh"
 
-need_linkable_jdk() {
-  [ -d "$JAVA_HOME/jmods" ] || [[ $("$JAVA_HOME/bin/jlink" -J-Duser.language=en --help) == *"run-time image enabled"* ]] ||
-    die "the JDK in $JAVA_HOME cannot link a runtime for the packages. Set JAVA_HOME to one that can, such as Temurin 25."
-}
-
 package_usage() {
   cat <<'TEXT'
 Usage: ./penstock package [OPTIONS] [PART ...]      into target/release, with SHA256SUMS; without a name: all parts
@@ -56,7 +51,7 @@ build_packager() {
   [ -e "$PACKAGER/classes/io/penstock/packager/Main.class" ] || rm -f "$PACKAGER/.stamp"
   newer "$PACKAGER/.stamp" deploy/packaging/packager || return 0
   rm -rf "$PACKAGER"
-  step "Building the packager" mvn_run -f deploy/packaging/packager/pom.xml package
+  step "Building the packager" mvn_run -f deploy/packaging/packager/pom.xml -Dmaven.test.skip package
   touch "$PACKAGER/.stamp"
 }
 
@@ -178,7 +173,6 @@ run_package() {
     read -ra parts <<<"$PARTS"
     rm -rf "$RELEASE"
   fi
-  [[ ! ${parts[*]} =~ archive|broker|images ]] || need_linkable_jdk
   [[ ! ${parts[*]} =~ images|bom ]] || require busybox
   rm -rf "$TREE"
   mkdir -p "$RELEASE"

@@ -5,6 +5,8 @@
 RUNTIME_MODULES=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.dynalink,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.localedata
 RUNTIME_MODULES+=,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.net,jdk.nio.mapmode
 RUNTIME_MODULES+=,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.xml.dom,jdk.zipfs
+# These need X11 or ALSA, which no server has.
+DESKTOP_LIBRARIES=(lib{awt_xawt,jawt,jsound,splashscreen}.so)
 
 # pg_dump refuses a server that is newer than itself, and the local stack runs this one.
 POSTGRES_MAJOR=$(sed -n 's|.*<postgres-amd64.version>\([0-9]*\).*|\1|p' "$ROOT/pom.xml")
@@ -20,11 +22,34 @@ cached() {
   printf '%s\n' "$key" >"$folder.key"
 }
 
+is_linkable_jdk() {
+  [ -d "$JAVA_HOME/jmods" ] || [[ $("$JAVA_HOME/bin/jlink" -J-Duser.language=en --help) == *"run-time image enabled"* ]]
+}
+
+# Copies a JDK whose jlink cannot make a runtime, such as conda-forge's, with the libraries that it brings in its environment.
+copy_jdk() {
+  local library files=()
+  mkdir -p "$1/bin"
+  cp -RL "$JAVA_HOME"/{conf,legal,lib,release} "$1"
+  cp -L "$JAVA_HOME"/bin/{java,jcmd,jfr,jinfo,jmap,jps,jstack,jstat,keytool} "$1/bin"
+  # No program draws text, which would need a dozen more libraries.
+  (cd "$1/lib" && rm -rf src.zip ct.sym fonts libfontmanager.so "${DESKTOP_LIBRARIES[@]}")
+  for library in "$1"/lib/*.so "$1"/lib/server/*.so; do files+=("$JAVA_HOME${library#"$1"}"); done
+  # The JDK finds the libraries of its environment by a path relative to itself. The copy finds them in its lib.
+  libraries_of "${files[@]}" | while IFS= read -r library; do
+    [[ $library != "$JAVA_HOME"/* || -e $1/lib/${library##*/} || ${library##*/} == libjvm.so ]] || install "$library" "$1/lib"
+  done
+}
+
 make_runtime() {
-  step "Linking the Java runtime" "$JAVA_HOME/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$RUNTIME_MODULES" \
-    --no-man-pages --no-header-files --output "$1"
-  # These need X11 or ALSA, which no server has.
-  rm -f "$1"/lib/lib{awt_xawt,jawt,jsound,splashscreen}.so
+  if is_linkable_jdk; then
+    step "Linking the Java runtime" "$JAVA_HOME/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$RUNTIME_MODULES" \
+      --no-man-pages --no-header-files --output "$1"
+    (cd "$1/lib" && rm -f "${DESKTOP_LIBRARIES[@]}")
+  else
+    say "Copying the whole JDK as the Java runtime, because its jlink cannot make a smaller one …"
+    copy_jdk "$1"
+  fi
   # A replaced pod's name is missing for a moment. The JDK would remember that for 10 s, and no flag overrides this file.
   sed -i 's/^networkaddress.cache.negative.ttl=.*/networkaddress.cache.negative.ttl=1/' "$1/conf/security/java.security"
   # The JDK's own classes, ready to map: for the services, and for the broker, which has compact object headers.
@@ -46,7 +71,7 @@ make_broker() {
 stage_broker() {
   [ ! -d "$TREE/lib/broker" ] || return 0
   build_server
-  cached runtime "$RUNTIME_MODULES $(cat "$JAVA_HOME/release") $(cksum <"$JAVA_HOME/lib/security/cacerts")" make_runtime
+  cached runtime "$RUNTIME_MODULES $(cat "$JAVA_HOME/release") $(cksum <"$JAVA_HOME/lib/security/cacerts") $(declare -f copy_jdk)" make_runtime
   mkdir -p "$TREE/bin" "$TREE/lib"
   cp -al "$STAGE/runtime" "$TREE/lib/runtime"
   cp "$ROOT/LICENSE" "$TREE"
@@ -86,7 +111,7 @@ stage_programs() {
 stage_postgres_client() {
   POSTGRES_BIN=${PENSTOCK_POSTGRES_BIN:-/usr/lib/postgresql/$POSTGRES_MAJOR/bin}
   if [ -z "${PENSTOCK_POSTGRES_BIN:-}" ] && [ ! -x "$POSTGRES_BIN/pg_dump" ]; then
-    command -v micromamba >/dev/null ||
+    conda_client >/dev/null ||
       die "pg_dump $POSTGRES_MAJOR is needed. Install postgresql-client-$POSTGRES_MAJOR or micromamba, or set PENSTOCK_POSTGRES_BIN."
     POSTGRES_BIN=$(conda_tool "postgresql=$POSTGRES_MAJOR" && dirname -- "$(command -v pg_dump)")
   fi

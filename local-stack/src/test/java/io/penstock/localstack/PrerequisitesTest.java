@@ -46,6 +46,13 @@ class PrerequisitesTest {
     }
 
     @Test
+    void unpacksBusyBoxWithoutRoot() throws Exception {
+        assertThat(run("on_path() { [ $1 = apt-get ]; }; require busybox", 1))
+                .contains("ran: Unpacking BusyBox into " + folder)
+                .doesNotContain("sudo");
+    }
+
+    @Test
     void refusesAnUnsupportedSystemBeforeItLooksForTools() throws Exception {
         assertThat(run("uname() { [ $1 = -s ] && echo Darwin || echo x86_64; }; runnable_suites services", 1))
                 .startsWith("the suite services needs Linux with glibc on x86_64, and this is Darwin x86_64.");

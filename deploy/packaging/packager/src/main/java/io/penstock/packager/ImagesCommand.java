@@ -70,7 +70,7 @@ final class ImagesCommand implements Callable<Integer> {
                             .setApplicationLayersCache(cache)
                             .setBaseImageLayersCache(cache)
                             .setToolName("penstock"));
-            DockerManifest.append(archive, name, built.getDigest().toString());
+            DockerManifest.addNames(archive, name);
             System.err.println(name + " " + built.getDigest());
         }
         return 0;
