@@ -14,12 +14,15 @@ need_go() { require go; GO=$(command -v go); }
 install_go_tools() {
   mkdir -p "$TOOL_BIN"
   export PATH=$TOOL_BIN:$PATH
-  if "$TOOL_BIN/nats-server" -v 2>/dev/null | grep -q "$NATS_SERVER_VERSION" &&
-    "$TOOL_BIN/nats" --version 2>/dev/null | grep -q "$NATS_CLI_VERSION"; then
-    return 0
-  fi
+  install_nats_cli
+  "$TOOL_BIN/nats-server" -v 2>/dev/null | grep -q "$NATS_SERVER_VERSION" && return 0
   need_go
   GOBIN=$TOOL_BIN step "Compiling nats-server $NATS_SERVER_VERSION (some minutes, once)" "$GO" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION"
+}
+
+install_nats_cli() {
+  "$TOOL_BIN/nats" --version 2>/dev/null | grep -q "$NATS_CLI_VERSION" && return 0
+  need_go
   GOBIN=$TOOL_BIN step "Compiling the nats CLI $NATS_CLI_VERSION (some minutes, once)" "$GO" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION"
 }
 

@@ -27,7 +27,7 @@ test.afterAll(async () => {
 });
 
 test('the stream of the README has a replica in each zone, and its commands can be repeated', async () => {
-  const commands = readFileSync(join(root, 'README.md'), 'utf8').match(/(?<=^nats ).*/gm) ?? [];
+  const commands = readFileSync(join(root, 'README.md'), 'utf8').match(/(?<=^\.\/penstock nats ).*/gm) ?? [];
   for (const command of [...commands, ...commands]) await newcomer.must(...command.replaceAll("'", '').split(' '));
   const { config, cluster, state } = await info('NOTES');
   expect(state.messages).toBe(2);

@@ -56,6 +56,22 @@ class LauncherTest {
     }
 
     @Test
+    void natsReachesOnlyTheLocalStack() throws Exception {
+        String stack = """
+                . ./penstock help >/dev/null
+                stack() { printf '{\\n  "client" : "nats://127.0.0.1:1",\\n}'; return 3; }
+                printf '#!/bin/sh\\necho "$@"; env | grep ^NATS_ | sort' | install /dev/stdin "$1/nats"
+                export PATH=$1:$PATH NATS_URL=nats://production.example NATS_USER=me
+                """;
+        String publish = "main nats --home \"$1\" pub a b";
+
+        assertThat(run(stack + publish, 1)).contains("run ./penstock up --demo first");
+        assertThat(run(stack + "touch \"$1/demo.creds\"; " + publish, 0).lines())
+                .containsExactly(
+                        "--no-context pub a b", "NATS_CREDS=" + folder + "/demo.creds", "NATS_URL=nats://127.0.0.1:1");
+    }
+
+    @Test
     void diskCheckCountsWhatUpHasBuilt() throws Exception {
         String withThreeGib = """
                 . ./penstock help >/dev/null
