@@ -13,5 +13,6 @@
   <name>Penstock deployment</name>
   <modules>
     <module>admin</module>
+    <module>packaging/packager</module>
   </modules>
 </project>

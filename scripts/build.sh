@@ -4,9 +4,9 @@
 # STACK_STAMP has the time of the last build. ALL_STAMP exists if that build includes the tools and the tests.
 STACK_STAMP=$ROOT/local-stack/target/.stamp
 ALL_STAMP=$ROOT/local-stack/target/.all
-JAVA_FOLDERS=(libraries data-plane account-service control-plane billing deploy/admin local-stack)
+JAVA_FOLDERS=(libraries data-plane account-service control-plane billing deploy/admin deploy/packaging/packager local-stack)
 # The modules that the stack does not use.
-TOOL_MODULES=data-plane/benchmarks,data-plane/chaos,data-plane/move-in
+TOOL_MODULES=data-plane/benchmarks,data-plane/chaos,data-plane/move-in,deploy/packaging/packager
 WITHOUT_TOOLS="!${TOOL_MODULES//,/,!}"
 
 prepare_build() {

@@ -63,6 +63,4 @@ named_tests() { surefire "$(test_sources -E "class (${1//,/|}) " | modules_of)" 
 
 suite_unit-node() { untagged_tests unit-node; }
 suite_unit-services() { untagged_tests unit-services; }
-# The packager is no module of the ordinary build.
-suite_packager() { mvn_run -f deploy/packaging/packager/pom.xml test; }
 suite_generated() { classes_tagged generated; }

@@ -271,7 +271,6 @@ suite_tools() {
     console-browser | manual-browser) echo node chromium ;;
     provider | provider-core) echo go terraform ;;
     build) echo java maven node ;;
-    packager) echo java maven ;;
     *) echo java maven node go kill openssl ;;
   esac
   case $1 in

@@ -51,7 +51,7 @@ build_packager() {
   [ -e "$PACKAGER/classes/io/penstock/packager/Main.class" ] || rm -f "$PACKAGER/.stamp"
   newer "$PACKAGER/.stamp" deploy/packaging/packager || return 0
   rm -rf "$PACKAGER"
-  step "Building the packager" mvn_run -f deploy/packaging/packager/pom.xml -Dmaven.test.skip package
+  step "Building the packager" mvn_run -f deploy/packaging/packager/pom.xml -Dquick -DskipTests package
   touch "$PACKAGER/.stamp"
 }
 

@@ -3,7 +3,6 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Not a module of the ordinary build: ./penstock package builds it when it needs it. -->
   <parent>
     <groupId>io.penstock</groupId>
     <artifactId>penstock-parent</artifactId>

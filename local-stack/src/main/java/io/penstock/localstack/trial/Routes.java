@@ -18,8 +18,8 @@ record Routes(Published published, Ports ports, String mailSecret) {
      * Keycloak gets only the paths that a sign-in with OpenID Connect needs, with plain segments. In the shipped version, a
      * SAML request can end the process, and each invented theme name takes disk space.
      */
-    private static final Pattern SIGN_IN = Pattern.compile(
-            "/(realms/penstock/(protocol/openid-connect|login-actions|broker|\\.well-known)"
+    private static final Pattern SIGN_IN =
+            Pattern.compile("/(realms/penstock/(protocol/openid-connect|login-actions|broker|\\.well-known)"
                     + "|resources/[\\w.-]+/(login/penstock|common/keycloak))(/[\\w.~@-]+)+");
 
     private static final Pattern INTERNAL = Pattern.compile("/(q|internal|admin|realms|resources)([/;].*)?");

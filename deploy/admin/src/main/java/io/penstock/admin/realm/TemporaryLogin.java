@@ -21,12 +21,7 @@ public final class TemporaryLogin {
     /** @param clientSecret of the control plane's client, which may manage users */
     public TemporaryLogin(HttpClient http, String keycloakUrl, String clientSecret) {
         Map<String, String> grant = Map.of(
-                "grant_type",
-                "client_credentials",
-                "client_id",
-                AdminApi.CONTROL_PLANE,
-                "client_secret",
-                clientSecret);
+                "grant_type", "client_credentials", "client_id", AdminApi.CONTROL_PLANE, "client_secret", clientSecret);
         this.api = new AdminApi(http, Addresses.keycloak(keycloakUrl), REALM, grant);
     }
 
