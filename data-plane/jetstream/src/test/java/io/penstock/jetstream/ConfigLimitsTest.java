@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.jetstream.TestingSimNode.Inbox;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -139,25 +138,5 @@ class ConfigLimitsTest {
         node.start().create("S", "'allow_msg_schedules':true");
         node.createConsumer("S", "c", "");
         assertThat(error(node.api(request, json(body)))).isEqualTo(code);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"STREAM.PURGE.S, 2", "STREAM.INFO.S, 3", "CONSUMER.NAMES.S, 3", "INFO, 3"})
-    void aQueueOfRequestsThatOverflowsIsDroppedWholeWithAnAdvisory(String request, int limit) {
-        node.options =
-                node.options.toBuilder().requestQueueLimit(2).infoQueueLimit(3).build();
-        node.start().create("S", "");
-        Inbox advisories = node.inbox("$JS.EVENT.ADVISORY.API.LIMIT_REACHED");
-        Inbox answers = node.inbox();
-        for (int count : List.of(limit + 1, limit)) {
-            for (int i = 0; i < count; i++) {
-                node.send("$JS.API." + request, answers.subject, "");
-            }
-            node.loop.runAll();
-        }
-        assertThat(answers.messages).hasSize(limit);
-        assertThat(advisories.messages)
-                .map(m -> TestingSimNode.json(m).get("dropped").asInt())
-                .containsExactly(limit + 1);
     }
 }

@@ -88,7 +88,13 @@ public final class ClusterPauses implements ClientPauses {
 
     private void begin(Key key) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        traffic.pause((account, subject) -> isFor(key.group(), account, subject), ended);
+        String busy = ClientPauses.accountOf(key.group());
+        traffic.pause(
+                busy == null
+                        ? (account, subject) -> isFor(key.group(), account, subject)
+                        : (account, subject) ->
+                                account.equals(busy) && withoutDomain(subject).startsWith(API),
+                ended);
         end(key);
         pauses.put(key, ended);
         checkLater(key, ended, loop.steady() + ClusterTimeouts.REQUEST_WAIT_NANOS);

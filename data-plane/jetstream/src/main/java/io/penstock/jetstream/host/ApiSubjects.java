@@ -63,7 +63,20 @@ public final class ApiSubjects {
             "CONSUMER.RESET.",
             "CONSUMER.REDRIVE.");
 
+    private static final List<String> INFOS = List.of(
+            "INFO",
+            "STREAM.INFO.",
+            "STREAM.LIST",
+            "STREAM.NAMES",
+            "CONSUMER.INFO.",
+            "CONSUMER.LIST.",
+            "CONSUMER.NAMES.");
+
     private ApiSubjects() {}
+
+    static boolean asksForInfo(String subject) {
+        return startsWithAny(subject, API.length(), INFOS);
+    }
 
     public static boolean changesCopiedState(String subject) {
         return startsWithAny(subject, API.length(), COPIED_CHANGES);

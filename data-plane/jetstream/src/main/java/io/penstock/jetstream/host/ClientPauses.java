@@ -6,6 +6,19 @@ import java.util.function.Consumer;
 public interface ClientPauses {
     ClientPauses NONE = new ClientPauses() {};
 
+    /** Begins a name that stands for an account's API requests. It names no group, so older nodes pause nothing for it. */
+    String REQUESTS = "/requests/";
+
+    /** The name under which one queue pauses and releases the API requests of its account. */
+    static String requestsOf(String account, String queue) {
+        return REQUESTS + queue + "/" + account;
+    }
+
+    /** The account in a name of {@link #requestsOf}; null for the name of a group. */
+    static String accountOf(String name) {
+        return name.startsWith(REQUESTS) ? name.substring(name.indexOf('/', REQUESTS.length()) + 1) : null;
+    }
+
     /** @param drained runs once the messages that were sent before the pause have reached this node */
     default void pause(String group, Runnable drained) {
         drained.run();

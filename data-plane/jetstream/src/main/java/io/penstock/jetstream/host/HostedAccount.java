@@ -31,7 +31,7 @@ public final class HostedAccount {
         this.context = new AccountContext(hosts.accounts(), name, host.context(), hosts::count);
         RequestIntake intake = new RequestIntake(hosts, host, context.shared());
         this.streams = new AccountStreams(context, intake);
-        this.requests = new RequestRouter(hosts, streams, api);
+        this.requests = new RequestRouter(hosts, host.context().index(), streams, api);
         this.subscriptions = host.isControl() ? new ApiSubscriptions(context, intake) : null;
     }
 

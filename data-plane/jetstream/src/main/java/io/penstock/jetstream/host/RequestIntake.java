@@ -50,6 +50,12 @@ final class RequestIntake implements RequestHandler {
             call = call.on(targetOf(call.subject()));
         }
         call.account().requests().submit(call);
+        call.account().requests().slowDown(call, message);
+        // The control loop passes a request on at once, so it is the stream's loop where a burst waits.
+        HostedAccount leader = hostOf(ApiSubjects.leaderOf(call.subject())).existing(account.name());
+        if (leader != null && leader != call.account()) {
+            leader.requests().slowDown(call, message);
+        }
     }
 
     private HostedAccount targetOf(String subject) {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.Resent;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
@@ -39,7 +40,12 @@ public final class RequestRouter {
     private final AccountContext account;
     private final GroupLoop loop;
     private final Consumer<ApiCall> api;
-    private final ApiQueue queue;
+    private final ApiQueue requests;
+
+    /** Requests for information, which wait behind the others. */
+    private final ApiQueue infos;
+
+    private final RequestRefusals refusals;
     private final AtomicBoolean draining = new AtomicBoolean();
     private int waitingCost;
     private int waitingResent;
@@ -51,23 +57,36 @@ public final class RequestRouter {
     /** Publishes and acks that reached the node before this moment have their outcome. */
     private long writesSettledAt = Long.MIN_VALUE;
 
-    RequestRouter(GroupHosts hosts, AccountStreams streams, Consumer<ApiCall> api) {
+    RequestRouter(GroupHosts hosts, int loopIndex, AccountStreams streams, Consumer<ApiCall> api) {
         this.hosts = hosts;
         this.streams = streams;
         this.account = streams.context();
         this.loop = account.loopContext().loop();
         this.api = api;
         JetStreamOptions options = account.loopContext().options();
-        this.queue = new ApiQueue(options.requestQueueLimit(), options.infoQueueLimit());
+        this.requests = new ApiQueue(account, "requests-" + loopIndex, options.requestQueueLimit());
+        this.infos = new ApiQueue(account, "infos-" + loopIndex, options.infoQueueLimit());
+        this.refusals = new RequestRefusals(hosts, account);
     }
 
-    /** Queues a request. Any thread. */
+    /** Queues a request. One that the server itself waits for is never refused. Any thread. */
     public void submit(ApiCall call) {
-        int dropped = queue.add(call);
-        if (dropped > 0) {
-            loop.execute(() -> account.advisories().limitReached(dropped));
+        ApiQueue queue = queueOf(call);
+        if (queue.hasRoomFor(call) || call.isPart() || call.answered() != null) {
+            queue.add(call);
+            wake();
+        } else {
+            refusals.refuse(call);
         }
-        wake();
+    }
+
+    /** Pauses the sender of a request if too many of its kind wait here. On the sender's thread. */
+    void slowDown(ApiCall call, InboundMessage message) {
+        queueOf(call).slowDown(message, hosts.groups().pauses());
+    }
+
+    private ApiQueue queueOf(ApiCall call) {
+        return ApiSubjects.asksForInfo(call.subject()) ? infos : requests;
     }
 
     /** Lets the account's further requests wait in their queue until {@link #resume}. Pauses add up. */
@@ -117,11 +136,11 @@ public final class RequestRouter {
 
     /** Requests in the queue. Any thread. */
     public int waiting() {
-        return queue.size();
+        return requests.size() + infos.size();
     }
 
     private void wake() {
-        if (queue.size() > 0 && draining.compareAndSet(false, true)) {
+        if (waiting() > 0 && draining.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
     }
@@ -135,7 +154,8 @@ public final class RequestRouter {
         draining.set(false);
         long start = loop.steady();
         for (int i = 0; i < CALLS_PER_TURN && !blocked() && loop.steady() - start < TURN_NANOS; i++) {
-            ApiCall call = queue.poll();
+            ApiCall call = requests.poll();
+            call = call == null ? infos.poll() : call;
             if (call == null) {
                 return;
             }

@@ -47,6 +47,11 @@ public interface StreamCatalog {
         catchUp(done);
     }
 
+    /** Whether this node is the one that answers for the catalog. Any thread. */
+    default boolean leads() {
+        return true;
+    }
+
     /** A request has arrived, whichever loop or node is to answer it. */
     default void heard(ApiCall call) {}
 

@@ -171,6 +171,11 @@ final class RegionCatalog implements StreamCatalog {
     }
 
     @Override
+    public boolean leads() {
+        return local.leads();
+    }
+
+    @Override
     public void heard(ApiCall call) {
         local.heard(call);
     }

@@ -126,6 +126,11 @@ public final class ClusterCatalog implements StreamCatalog {
     }
 
     @Override
+    public boolean leads() {
+        return machine.leading();
+    }
+
+    @Override
     public void heard(ApiCall call) {
         // A client may reuse its inbox, and the earlier request must not pass for this one.
         takeover.forget(call);

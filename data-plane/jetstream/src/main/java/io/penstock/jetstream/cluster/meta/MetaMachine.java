@@ -87,7 +87,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     private int looks;
     private boolean live;
     private boolean closed;
-    private ReplicatedLog.Role role = ReplicatedLog.Role.STOPPED;
+    private volatile ReplicatedLog.Role role = ReplicatedLog.Role.STOPPED;
     private String leader = "";
 
     /** When the present leader was first heard of, nanoseconds since the epoch; 0 when there is none. */
