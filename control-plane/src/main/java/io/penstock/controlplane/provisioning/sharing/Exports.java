@@ -21,6 +21,9 @@ import java.util.Map;
 /** What accounts offer. Runs in its caller's transaction. */
 @ApplicationScoped
 public class Exports {
+    /** Exports, or imports, of one account whatever its limits. Nodes hold each import against all exports. */
+    static final int MAX_SHARES = 1_000;
+
     private final AccountRepository accounts;
     private final AccountViews accountViews;
     private final ExportRepository exports;
@@ -190,8 +193,9 @@ public class Exports {
         row.latencySubject = latency == null ? null : latency.subject();
     }
 
-    static void refuseOverLimit(String what, long limit, int count, int added) {
-        if (limit >= 0 && count + added > limit) {
+    static void refuseOverLimit(String what, long ofAccount, int count, int added) {
+        long limit = ofAccount < 0 ? MAX_SHARES : Math.min(ofAccount, MAX_SHARES);
+        if (count + added > limit) {
             String has = added == 1 ? " and has them." : " and has " + count + "; a stream share takes " + added + ".";
             throw ProblemException.of(ErrorCode.BROKER_REJECTED, "The account may have " + limit + " " + what + has)
                     .param("limit", what)

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 /** What accounts take from others. Runs in its caller's transaction. */
 @ApplicationScoped
 public class Imports {
-    private static final int DEEPEST = 16;
 
     private final AccountRepository accounts;
     private final AccountViews accountViews;
@@ -213,39 +212,13 @@ public class Imports {
 
     /** Follows imports as far as they are the organisation's own; the broker guards the rest. */
     private void refuseCircle(ImportEntity row) {
-        if (row.remoteAccountId != null && leadsTo(row, row.remoteAccountId, row.subject, 0)) {
+        if (row.remoteAccountId != null && ImportCycles.isClosedBy(row, imports::ofAccount)) {
             throw ProblemException.invalidField(
                     ErrorCode.CYCLIC_IMPORT,
                     "subject",
                     "circle",
                     "that account imports these subjects from here, directly or through others");
         }
-    }
-
-    private boolean leadsTo(ImportEntity row, String from, String subject, int depth) {
-        if (depth == DEEPEST) {
-            return true;
-        }
-        for (ImportEntity other : imports.ofAccount(from)) {
-            if (other.id.equals(row.id)
-                    || !other.type.equals(row.type)
-                    || !SubjectPatterns.overlap(plain(other.local()), subject)) {
-                continue;
-            }
-            boolean here = row.accountId.equals(other.remoteAccountId)
-                    && SubjectPatterns.overlap(other.subject, plain(row.local()));
-            if (here
-                    || (other.remoteAccountId != null
-                            && leadsTo(row, other.remoteAccountId, other.subject, depth + 1))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** With `*` for `$1` and the like. */
-    private static String plain(String local) {
-        return local.replaceAll("\\$\\d+", "*");
     }
 
     Outcome<ImportResource.Import> update(
