@@ -1,5 +1,9 @@
 package io.penstock.claims;
 
+import java.util.function.BiConsumer;
+import java.util.List;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.SubjectTree;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
@@ -15,6 +19,24 @@ public final class ShareOverlap {
     /** The same for the local subjects of service imports, in which `$1` stands for `*`. */
     public static boolean ofServiceImports(String oneLocal, String otherLocal) {
         return ofExports(withWildcards(oneLocal), withWildcards(otherLocal));
+    }
+
+    /** Gives the indexes of each two subjects for which {@link #ofExports} holds, the lower first, without trying all pairs. */
+    static void forEachPair(List<String> subjects, BiConsumer<Integer, Integer> action) {
+        SubjectTree<Integer> tree = new SubjectTree<>(Integer[]::new);
+        for (int i = 0; i < subjects.size(); i++) {
+            tree.add(Subjects.fromUtf8(subjects.get(i)), null, i);
+        }
+        for (int inner = 0; inner < subjects.size(); inner++) {
+            // The tree takes wildcards in a subject literally, so it finds the patterns that contain it.
+            for (int outer : tree.match(Subjects.fromUtf8(subjects.get(inner))).plain()) {
+                if (outer > inner) {
+                    action.accept(inner, outer);
+                } else if (outer < inner && !SubjectRules.isContainedIn(subjects.get(outer), subjects.get(inner))) {
+                    action.accept(outer, inner);
+                }
+            }
+        }
     }
 
     static String withWildcards(String local) {

@@ -1,5 +1,6 @@
 package io.penstock.claims;
 
+import java.util.LinkedHashMap;
 import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,22 +14,20 @@ final class ShareRules {
     private ShareRules() {}
 
     static void validateImports(AccountClaims claims, Instant now, ValidationResults results) {
-        Map<String, List<String>> servicesByAccount = new HashMap<>();
+        Map<String, List<String>> servicesByAccount = new LinkedHashMap<>();
         for (Import share : claims.imports()) {
             validateImport(share, claims.subject(), now, results);
             if (share.kind() != ShareKind.SERVICE) {
                 continue;
             }
-            String subject = comparedSubject(share);
-            List<String> earlier = servicesByAccount.computeIfAbsent(share.account(), _ -> new ArrayList<>());
-            for (String other : earlier) {
-                if (ShareOverlap.ofExports(subject, other)) {
-                    results.unportable("service imports " + pair(subject, other) + " from account " + share.account()
-                            + " overlap");
-                }
-            }
-            earlier.add(subject);
+            servicesByAccount
+                    .computeIfAbsent(share.account(), _ -> new ArrayList<>())
+                    .add(comparedSubject(share));
         }
+        servicesByAccount.forEach((account, subjects) -> ShareOverlap.forEachPair(
+                subjects,
+                (one, other) -> results.unportable("service imports " + pair(subjects.get(one), subjects.get(other))
+                        + " from account " + account + " overlap")));
         validateDuplicates(claims.imports(), results);
     }
 
@@ -156,14 +155,12 @@ final class ShareRules {
         for (Export export : exports) {
             validateExport(export, results);
         }
-        for (int i = 0; i < exports.size(); i++) {
-            for (int j = i + 1; j < exports.size(); j++) {
-                Export one = exports.get(i);
-                Export other = exports.get(j);
-                if (one.kind() == other.kind() && ShareOverlap.ofExports(one.subject(), other.subject())) {
-                    overlap(one, other, results);
-                }
-            }
+        for (ShareKind kind : ShareKind.values()) {
+            List<Export> same =
+                    exports.stream().filter(export -> export.kind() == kind).toList();
+            ShareOverlap.forEachPair(
+                    same.stream().map(Export::subject).toList(),
+                    (one, other) -> overlap(same.get(one), same.get(other), results));
         }
     }
 
