@@ -1,10 +1,10 @@
 package io.penstock.claims;
 
-import java.util.function.BiConsumer;
-import java.util.List;
-import io.penstock.protocol.Subjects;
 import io.penstock.protocol.SubjectTree;
+import io.penstock.protocol.Subjects;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** When nats-io/jwt refuses two exports of one kind, or two service imports from one account, in the same claims. */

@@ -1,10 +1,10 @@
 package io.penstock.claims;
 
-import java.util.LinkedHashMap;
 import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;

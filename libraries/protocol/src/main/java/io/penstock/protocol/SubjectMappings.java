@@ -11,10 +11,21 @@ public final class SubjectMappings {
     /** No mapping. */
     public static final SubjectMappings NONE = new SubjectMappings(List.of());
 
+    /** Functions can repeat and slice tokens, and imports can chain mappings, so a result needs a bound of its own. */
+    public static final int MAX_RESULT_BYTES = 8 * 1024;
+
+    /** Characters of patterns that take about as long as one delivery. */
+    private static final int CHARS_PER_WORK_UNIT = 256;
+
     private final List<Mapping> mappings;
+    private final int work;
 
     private SubjectMappings(List<Mapping> mappings) {
         this.mappings = List.copyOf(mappings);
+        this.work = mappings.stream()
+                        .mapToInt(mapping -> 16 + mapping.definition.source().length())
+                        .sum()
+                / CHARS_PER_WORK_UNIT;
     }
 
     /**
@@ -96,6 +107,16 @@ public final class SubjectMappings {
 
     public boolean isEmpty() {
         return mappings.isEmpty();
+    }
+
+    /** What {@link #map} counts against a turn when it gives this result, in deliveries. */
+    public int work(String mapped) {
+        return mapped == null ? work : work + mapped.length() / 16;
+    }
+
+    /** Whether a mapping has made a subject too long to be routed. */
+    public static boolean isTooLong(String subject, String mapped) {
+        return mapped.length() > Math.max(MAX_RESULT_BYTES, subject.length());
     }
 
     public List<Definition> definitions() {

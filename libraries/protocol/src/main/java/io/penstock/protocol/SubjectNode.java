@@ -30,9 +30,11 @@ final class SubjectNode {
     private volatile Map<Key, SubjectNode> many;
 
     volatile SubscriberSet plain;
-    volatile SubscriberSet[] queues = NO_QUEUES;
 
-    /** Names of the queue groups and their sets; under the tree's lock only. */
+    /** The values of {@link #queuesByName}; null after a change that leaves some, until a reader asks. */
+    private volatile SubscriberSet[] queues = NO_QUEUES;
+
+    /** Names of the queue groups and their sets. Changed under the tree's lock and this node's. */
     private Map<String, SubscriberSet> queuesByName;
 
     SubjectNode(byte[] token) {
@@ -40,8 +42,13 @@ final class SubjectNode {
         this.hash = token == null ? 0 : SubjectHash.of(token, 0, token.length);
     }
 
-    /** A token as the key of a map; made for a look-up and thrown away. */
-    private record Key(byte[] bytes, int offset, int length, int hash) {
+    /** A token as the key of a map; made for a look-up and thrown away. Its order keeps tokens of one hash quick to find. */
+    private record Key(byte[] bytes, int offset, int length, int hash) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key key) {
+            return Arrays.compare(bytes, offset, offset + length, key.bytes, key.offset, key.offset + key.length);
+        }
+
         @Override
         public int hashCode() {
             return hash;
@@ -118,8 +125,10 @@ final class SubjectNode {
         if (set == null) {
             set = new SubscriberSet();
             set.add(subscriber);
-            queuesByName.put(queue, set);
-            queues = queuesByName.values().toArray(NO_QUEUES);
+            synchronized (this) {
+                queuesByName.put(queue, set);
+                queues = null;
+            }
         } else {
             set.add(subscriber);
         }
@@ -136,16 +145,34 @@ final class SubjectNode {
         SubscriberSet set = queuesByName == null ? null : queuesByName.get(queue);
         boolean removed = set != null && set.remove(subscriber);
         if (set != null && set.isEmpty()) {
-            queuesByName.remove(queue);
-            queues = queuesByName.values().toArray(NO_QUEUES);
+            synchronized (this) {
+                queuesByName.remove(queue);
+                queues = queuesByName.isEmpty() ? NO_QUEUES : null;
+            }
         }
         return removed;
+    }
+
+    SubscriberSet[] queues() {
+        SubscriberSet[] known = queues;
+        return known != null ? known : listQueues();
+    }
+
+    private synchronized SubscriberSet[] listQueues() {
+        if (queues == null) {
+            queues = queuesByName.values().toArray(NO_QUEUES);
+        }
+        return queues;
+    }
+
+    boolean hasQueues() {
+        return queues != NO_QUEUES;
     }
 
     boolean isEmpty() {
         Map<Key, SubjectNode> map = many;
         return plain == null
-                && queues.length == 0
+                && !hasQueues()
                 && star == null
                 && rest == null
                 && (map == null ? few.length == 0 : map.isEmpty());

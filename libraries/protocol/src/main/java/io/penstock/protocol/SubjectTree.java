@@ -242,7 +242,7 @@ public final class SubjectTree<S> {
         if (set != null) {
             plain.add(set.toArray());
         }
-        for (SubscriberSet group : node.queues) {
+        for (SubscriberSet group : node.queues()) {
             Object[] members = group.toArray();
             if (members.length > 0) {
                 S[] typed = arrays.apply(members.length);
@@ -284,7 +284,7 @@ public final class SubjectTree<S> {
     }
 
     private static boolean isTaken(SubjectNode node) {
-        return node != null && (node.plain != null || node.queues.length > 0);
+        return node != null && (node.plain != null || node.hasQueues());
     }
 
     /** Visits every subscriber; changes made meanwhile may or may not show. */
@@ -300,7 +300,7 @@ public final class SubjectTree<S> {
                 action.accept(subscriber);
             }
         }
-        for (SubscriberSet group : node.queues) {
+        for (SubscriberSet group : node.queues()) {
             for (Object subscriber : group.toArray()) {
                 action.accept(subscriber);
             }

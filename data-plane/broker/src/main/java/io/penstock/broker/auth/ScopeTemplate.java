@@ -24,6 +24,9 @@ final class ScopeTemplate {
     /** Most characters written for one tenant-signed user, partial entries included. */
     static final int MAX_TENANT_CHARS = 1024 * 1024;
 
+    /** The same for any other user. */
+    static final int MAX_CHARS = 16 * MAX_TENANT_CHARS;
+
     /** What each partial entry counts as beyond its text. */
     private static final int ENTRY_CHARS = 16;
 
@@ -163,9 +166,10 @@ final class ScopeTemplate {
 
     private void count(int chars) throws RefusedException {
         written += (long) ENTRY_CHARS + chars;
-        if (tenantSigned && written > MAX_TENANT_CHARS) {
+        int most = tenantSigned ? MAX_TENANT_CHARS : MAX_CHARS;
+        if (written > most) {
             throw new RefusedException("user " + values.user() + " has tags that fill its template with more than "
-                    + MAX_TENANT_CHARS + " characters");
+                    + most + " characters");
         }
     }
 

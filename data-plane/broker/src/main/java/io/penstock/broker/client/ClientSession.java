@@ -102,6 +102,10 @@ public final class ClientSession implements ProtocolSink {
         }
         parser.setAwaitingConnect(false);
         connection.keepAlive().greeted();
+        subscriptions.removeAll(() -> logIn(read));
+    }
+
+    private void logIn(ConnectRequest read) {
         if (login.isConnected()) {
             login.leaveAccount();
         }

@@ -9,14 +9,15 @@ import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Turns;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** The subscriptions of one connection by sid. Changed on the connection's loop; read by others. */
 public final class ConnectionSubscriptions {
@@ -25,9 +26,6 @@ public final class ConnectionSubscriptions {
 
     /** Prefix of the queue groups in which streams listen when there are gateways. */
     private static final String STREAM_QUEUES = "_sys_penstock_";
-
-    /** Subscriptions of a closed connection that leave the graph in one turn of the loop. */
-    private static final int REMOVED_IN_A_TURN = 500;
 
     private final UserConnection connection;
     private final Map<String, SubscriptionEntry> bySid = new ConcurrentHashMap<>();
@@ -135,31 +133,42 @@ public final class ConnectionSubscriptions {
         return errors;
     }
 
+    /** Applies the connection's present permissions, in turns. {@code removed} gets the error of each that has to go. */
+    public void applyPermissions(Consumer<String> removed, Runnable done) {
+        Turns.each(connection, bySid.values().iterator(), sub -> applyPermissions(sub, removed), done);
+    }
+
+    private void applyPermissions(SubscriptionEntry sub, Consumer<String> errors) {
+        // The callout may be turned on again. The router gives requests only to the current service.
+        if (bySid.get(sub.sid()) != sub
+                || (sub.account().isManaged() && sub.pattern().equals(SystemDenials.CALLOUT_REQUEST))) {
+            return;
+        }
+        if (!connection.permissions().canSubscribe(sub.pattern(), sub.queue())) {
+            forget(sub);
+            errors.accept(ErrorText.subscriptionRemoved(sub.pattern(), sub.queue(), sub.sid()));
+            return;
+        }
+        DenyFilter filter = connection.denyFilter(sub.pattern(), sub.queue());
+        if (filter != null || sub.filter() != null) {
+            sub.setFilter(filter);
+            sub.account().graph().filterChanged(sub);
+        }
+    }
+
     void forget(SubscriptionEntry sub) {
         if (bySid.remove(sub.sid(), sub)) {
             removed(sub);
         }
     }
 
-    void removeAll() {
-        bySid.values().forEach(this::removed);
-        bySid.clear();
+    void removeAll(Runnable done) {
+        Turns.each(connection, bySid.values().iterator(), this::forget, done);
     }
 
     /** Takes them out of the account's graph but remembers them; the connection takes no more messages. */
     void removeFromGraph() {
-        removeSome(bySid.values().iterator());
-    }
-
-    private void removeSome(Iterator<SubscriptionEntry> left) {
-        for (int i = 0; i < REMOVED_IN_A_TURN && left.hasNext(); i++) {
-            removed(left.next());
-        }
-        if (left.hasNext()) {
-            connection.lane.nextTurn(() -> removeSome(left));
-        } else {
-            connection.memory.unbind();
-        }
+        Turns.each(connection.lane, bySid.values().iterator(), this::removed, connection.memory::unbind);
     }
 
     int count() {

@@ -221,10 +221,10 @@ public final class Login {
                 () -> connection.close(ClosedReason.AUTHENTICATION_EXPIRED, error), delay, TimeUnit.MILLISECONDS);
     }
 
+    /** Call when the connection has no subscriptions left. */
     void leaveAccount() {
         LocalAccount bound = account;
         if (bound != null) {
-            connection.subscriptions.removeAll();
             connection.throttle().close();
             connection.publisher.unbind();
             connection.leftAccount();

@@ -8,6 +8,7 @@ import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.trace.MessageTraces;
 import io.penstock.broker.tracing.Peer;
+import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.Subjects;
@@ -20,6 +21,7 @@ final class NatsPublisher implements Consumer<byte[]> {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] API = "$JS.API.".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
+    private static final int HEADER_BYTES_PER_WORK_UNIT = 128;
 
     private final ClientConnection connection;
     private final ProtocolParser parsed;
@@ -45,9 +47,16 @@ final class NatsPublisher implements Consumer<byte[]> {
             message.setSubject(input, parsed.subjectOffset(), parsed.subjectLength(), parsed.subjectHash());
             message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
             if (size > connection.login.maxPayload()) {
-                refuseSize(message, size);
+                int limit = connection.login.maxPayload();
+                refuseSize(message, ErrorText.tooLarge(message.subject(), size, limit), limit);
                 return;
             }
+            if (parsed.headerLength() > Content.MAX_HEADER_BYTES) {
+                String error = ErrorText.headersTooLarge(message.subject(), parsed.headerLength());
+                refuseSize(message, error, Content.MAX_HEADER_BYTES);
+                return;
+            }
+            connection.lane.spend(parsed.headerLength() / HEADER_BYTES_PER_WORK_UNIT);
             int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
             message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
             MqttMarks.clearAll(message.content().headers());
@@ -64,9 +73,8 @@ final class NatsPublisher implements Consumer<byte[]> {
     }
 
     /** The reply of a permitted publish to a stream gets an error too, so that its publisher does not time out. */
-    private void refuseSize(Envelope message, int size) {
-        int limit = connection.login.maxPayload();
-        connection.refuse(ErrorText.tooLarge(message.subject(), size, limit));
+    private void refuseSize(Envelope message, String error, int limit) {
+        connection.refuse(error);
         if (!message.replySlice().isEmpty()
                 && publisher.account().jetStream() != null
                 && !message.subjectSlice().startsWith(API)

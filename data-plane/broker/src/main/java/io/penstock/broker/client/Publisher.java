@@ -5,6 +5,7 @@ import io.penstock.broker.account.ConnectorSubjects;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.permission.HeaderRights;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.AuthorityRules;
@@ -15,6 +16,7 @@ import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SystemSubjects;
 import io.penstock.broker.transport.AllowedReply;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectMappings;
@@ -124,8 +126,11 @@ public final class Publisher {
         }
         SubjectMappings mappings = account.mappings();
         // A tenant's mappings must not redirect the control plane's requests.
-        if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message)) && !map(message, mappings)) {
-            return Verdict.DROPPED;
+        if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message))) {
+            Verdict mapped = map(message, mappings);
+            if (mapped != Verdict.ROUTE) {
+                return mapped;
+            }
         }
         if ((guarded && !isAllowed(message)) || isReserved(message)) {
             refuse(message, ErrorText.publishDenied(message.subject()));
@@ -134,6 +139,10 @@ public final class Publisher {
         if (!mayUseConnectors && ConnectorSubjects.isReserved(message.subjectSlice())) {
             refuse(message, ErrorText.publishDenied(message.subject()) + ": " + ConnectorSubjects.REASON);
             return Verdict.DENIED;
+        }
+        Slice headers = message.content().headers();
+        if (guarded && HeaderRights.needsCheck(headers.bytes(), headers.offset(), headers.length())) {
+            lane.spend(Lane.WORK_BETWEEN_CHECKS);
         }
         String deniedHeader = AuthorityRules.deniedHeader(message, connection.permissions());
         if (deniedHeader != null) {
@@ -207,15 +216,20 @@ public final class Publisher {
         }
     }
 
-    private boolean map(Envelope message, SubjectMappings mappings) {
+    private Verdict map(Envelope message, SubjectMappings mappings) {
         String subject = message.subject();
         String mapped = mappings.map(subject, lane::random);
+        lane.spend(mappings.work(mapped));
         if (mapped == null) {
-            return false;
+            return Verdict.DROPPED;
+        }
+        if (SubjectMappings.isTooLong(subject, mapped)) {
+            refuse(message, ErrorText.mappedTooLong(subject, mapped.length()));
+            return Verdict.DENIED;
         }
         if (!mapped.equals(subject)) {
             if (management && Management.isPrivileged(mapped)) {
-                return false;
+                return Verdict.DROPPED;
             }
             message.setSubject(mapped);
             connection.throttle().mapped(message.subjectSlice());
@@ -223,7 +237,7 @@ public final class Publisher {
                 message.trace().mapped(mapped);
             }
         }
-        return true;
+        return Verdict.ROUTE;
     }
 
     private boolean isAllowed(Envelope message) {

@@ -23,9 +23,6 @@ import java.util.regex.Pattern;
  * is sent. A client's subscription is told before its later messages, since marks are read before a lane's bytes are taken.
  */
 final class LeafFeed {
-    /** The interest from before the link is told in slices of this size. */
-    private static final int TOLD_IN_A_TURN = 500;
-
     /** Heap bytes of an entry of {@link #told}. */
     private static final int ENTRY_BYTES = 48;
 
@@ -78,8 +75,12 @@ final class LeafFeed {
             return;
         }
         StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < TOLD_IN_A_TURN && left.hasNext(); i++) {
+        long start = System.nanoTime();
+        while (left.hasNext()) {
             tell(left.next(), lines);
+            if (link.lane.isTurnOver(start)) {
+                break;
+            }
         }
         pass(lines);
         if (left.hasNext()) {

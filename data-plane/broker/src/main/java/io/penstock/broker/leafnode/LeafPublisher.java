@@ -21,6 +21,7 @@ import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SystemSubjects;
 import io.penstock.broker.trace.MessageTraces;
 import io.penstock.broker.tracing.Peer;
+import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectMappings;
@@ -47,6 +48,7 @@ final class LeafPublisher {
     private static final int ACK_DOTS = 8;
 
     private static final int MAX_QUEUES = 1024;
+    private static final int HEADER_BYTES_PER_WORK_UNIT = 128;
 
     private final LeafConnection link;
     private final RouteParser parser;
@@ -69,6 +71,9 @@ final class LeafPublisher {
 
     /** Whether the log has been told of a message with a forbidden header. */
     private boolean droppedForHeader;
+
+    /** Whether the log has been told of a message whose headers or mapped subject are too large. */
+    private boolean droppedForSize;
 
     private long messages;
     private long bytes;
@@ -122,7 +127,8 @@ final class LeafPublisher {
         }
         try {
             describe(input, message);
-            if (isPermitted(message)
+            if (hasBoundedHeaders(message)
+                    && isPermitted(message)
                     && !MqttCopies.isCopyOfSendRequest(message)
                     && (!MessageTraces.mayAsk(message) || startTrace(message))
                     && map(message)
@@ -169,6 +175,23 @@ final class LeafPublisher {
         }
     }
 
+    private boolean hasBoundedHeaders(Envelope message) {
+        link.lane.spend(message.headersLength() / HEADER_BYTES_PER_WORK_UNIT);
+        boolean bounded = message.headersLength() <= Content.MAX_HEADER_BYTES + RouteParser.MAX_EXTRA_HEADER_BYTES;
+        if (!bounded) {
+            warnOfSize(ErrorText.headersTooLarge(message.route(), message.headersLength()));
+        }
+        return bounded;
+    }
+
+    /** The link stays, since it carries other clients' messages. */
+    private void warnOfSize(String error) {
+        if (!droppedForSize) {
+            droppedForSize = true;
+            LOG.warn("{} - Dropping messages that are too large, first: {}", link.label(), error);
+        }
+    }
+
     /** Permissions judge the subject as it was sent, since the other side applies them too and knows no mappings. */
     private boolean isPermitted(Envelope message) {
         link.lane.spend(link.permissions().work());
@@ -203,6 +226,11 @@ final class LeafPublisher {
             return true;
         }
         String mapped = mappings.map(message.route(), link.lane::random);
+        link.lane.spend(mappings.work(mapped));
+        if (mapped != null && SubjectMappings.isTooLong(message.route(), mapped)) {
+            warnOfSize(ErrorText.mappedTooLong(message.route(), mapped.length()));
+            return false;
+        }
         if (mapped != null && !mapped.equals(message.route())) {
             message.setSubject(mapped);
             message.setMapped();

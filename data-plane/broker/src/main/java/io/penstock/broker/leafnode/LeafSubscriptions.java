@@ -11,8 +11,8 @@ import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Turns;
 import io.penstock.protocol.Subjects;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 /** What the other side of a link wants, as subscriptions in the account's graph. Changed on the link's loop. */
 final class LeafSubscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(LeafSubscriptions.class);
-
-    /** Subscriptions of a closed link that leave the graph in one turn. Each may concern all other links. */
-    private static final int REMOVED_IN_A_TURN = 100;
 
     /** A server's own prefix of replies to imported services. */
     private static final Pattern REPLY_PREFIX = Pattern.compile("(_R_\\.[^.*>]+\\.)[*>]");
@@ -148,18 +145,7 @@ final class LeafSubscriptions {
 
     /** Takes them out of the graph over several turns, and then releases all that the link has charged. */
     void removeAll() {
-        removeSome(entries.values().iterator());
-    }
-
-    private void removeSome(Iterator<SubscriptionEntry> left) {
-        for (int i = 0; i < REMOVED_IN_A_TURN && left.hasNext(); i++) {
-            remove(left.next());
-        }
-        if (left.hasNext()) {
-            link.lane.nextTurn(() -> removeSome(left));
-        } else {
-            memory.unbind();
-        }
+        Turns.each(link.lane, entries.values().iterator(), this::remove, memory::unbind);
     }
 
     int count() {

@@ -43,9 +43,8 @@ final class LiveDeliveries {
             return denied;
         }
         boolean skipsDollar = new TopicFilter(null, List.of(pattern)).startsWithWildcard();
-        return new DenyFilter(subject -> (skipsDollar && subject.startsWith("$"))
-                || !MqttTopics.hasTopic(subject)
-                || (denied != null && denied.denies(subject)));
+        return new DenyFilter(subject -> (skipsDollar && subject.startsWith("$")) || !MqttTopics.hasTopic(subject))
+                .or(denied);
     }
 
     void deliver(Lane from, Envelope message, SubscriptionTarget.Client target, Slice subject) {

@@ -80,8 +80,7 @@ final class OpenSession {
     }
 
     void permissionsChanged() {
-        client.connection().subscriptions.apply(client.connection().permissions());
-        requests.restore(table.all());
+        client.connection().subscriptions.applyPermissions(_ -> {}, requests::restore);
     }
 
     long heldBytes() {

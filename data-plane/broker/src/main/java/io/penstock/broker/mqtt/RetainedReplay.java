@@ -72,9 +72,10 @@ final class RetainedReplay {
                             ? done.value().next()
                             : RetainedPage.Cursor.START;
                     if (from.upTo() > 0) {
-                        subscriptions.forEach(subscription -> start(subscription, from));
+                        client.events().inTurns(subscriptions.iterator(), each -> start(each, from), started);
+                    } else {
+                        started.run();
                     }
-                    started.run();
                 }));
     }
 

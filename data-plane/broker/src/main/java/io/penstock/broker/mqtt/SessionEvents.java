@@ -2,7 +2,9 @@ package io.penstock.broker.mqtt;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.transport.SocketConnection;
+import io.penstock.broker.transport.Turns;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -20,6 +22,9 @@ final class SessionEvents implements Executor {
     private final SocketConnection connection;
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** Lists that are being worked through. On the loop. */
+    private int holds;
 
     SessionEvents(SocketConnection connection) {
         this.connection = connection;
@@ -44,17 +49,31 @@ final class SessionEvents implements Executor {
         return connection.lane.loop.schedule(() -> execute(event), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /** Works through a list in turns. Events wait meanwhile, so no stored message meets half of the subscriptions. */
+    <T> void inTurns(Iterator<T> items, Consumer<T> action, Runnable done) {
+        holds++;
+        Turns.each(connection, items, action, () -> {
+            holds--;
+            done.run();
+            drainLater();
+        });
+    }
+
     private void drain() {
         connection.inBurst(() -> {
-            for (int i = 0; i < MAX_PER_TURN && !events.isEmpty() && !connection.isClosing(); i++) {
+            for (int i = 0; i < MAX_PER_TURN && holds == 0 && !events.isEmpty() && !connection.isClosing(); i++) {
                 events.remove().run();
             }
             connection.input().settleMemory();
         });
         scheduled.set(false);
+        drainLater();
+    }
+
+    private void drainLater() {
         if (connection.isClosing()) {
             events.clear();
-        } else if (!events.isEmpty() && scheduled.compareAndSet(false, true)) {
+        } else if (holds == 0 && !events.isEmpty() && scheduled.compareAndSet(false, true)) {
             connection.lane.nextTurn(this::drain);
         }
     }

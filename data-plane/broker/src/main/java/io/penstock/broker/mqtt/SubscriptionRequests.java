@@ -12,6 +12,8 @@ import io.penstock.protocol.mqtt.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Handles SUBSCRIBE and UNSUBSCRIBE, one at a time, and keeps the stored session in step. On the connection's loop. */
 final class SubscriptionRequests {
@@ -44,17 +46,35 @@ final class SubscriptionRequests {
 
     /** Puts stored subscriptions into force as far as the present user may have them. */
     void restore(List<TopicSubscription> stored) {
+        putAll(stored, UnaryOperator.identity());
+    }
+
+    /** Puts the table's subscriptions into force again, after a change of permissions. */
+    void restore() {
+        // A request may change the table between two turns.
+        putAll(table.all(), earlier -> {
+            SubscriptionTable.Entry entry = table.find(earlier.filter());
+            return entry == null ? null : entry.subscription();
+        });
+    }
+
+    /** @param present gives a subscription as it is in its turn, or null if it is gone */
+    private void putAll(List<TopicSubscription> subscriptions, UnaryOperator<TopicSubscription> present) {
         List<String> refused = new ArrayList<>();
-        for (TopicSubscription subscription : stored) {
-            if (table.put(subscription) != null
-                    && TopicFilter.parse(subscription.filter()).isShared()) {
-                // A member that cannot receive would take messages away from the rest of its group.
-                table.remove(subscription.filter());
-                refused.add(subscription.filter());
+        client.events().inTurns(subscriptions.iterator(), each -> put(present.apply(each), refused), () -> {
+            if (!refused.isEmpty()) {
+                client.session().unsubscribe(refused, client.events().callback(this::closeIfFailed));
             }
-        }
-        if (!refused.isEmpty()) {
-            client.session().unsubscribe(refused, client.events().callback(this::closeIfFailed));
+        });
+    }
+
+    private void put(TopicSubscription subscription, List<String> refused) {
+        if (subscription != null
+                && table.put(subscription) != null
+                && TopicFilter.parse(subscription.filter()).isShared()) {
+            // A member that cannot receive would take messages away from the rest of its group.
+            table.remove(subscription.filter());
+            refused.add(subscription.filter());
         }
     }
 
@@ -90,13 +110,13 @@ final class SubscriptionRequests {
         int[] codes = new int[asked.size()];
         List<Granted> granted = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        for (int i = 0; i < codes.length; i++) {
+        Consumer<Integer> grantOne = i -> {
             Refusal refusal = grant(i, asked.get(i), identifier(packet, 0), granted);
             codes[i] = refusal == null ? granted.getLast().subscription.qos() : refusal.reason().code;
             if (refusal != null) {
                 problems.add(refusal.text());
             }
-        }
+        };
         Runnable answer = () -> {
             client.connection()
                     .send(client.codec()
@@ -108,10 +128,11 @@ final class SubscriptionRequests {
         };
         Consumer<Result<Long>> stored = result -> {
             if (result instanceof Result.Failed<Long> failed) {
-                takeBack(granted, codes, Refusal.of(failed));
-                settle(result);
-                problems.add(failed.reason());
-                answer.run();
+                takeBack(granted, codes, Refusal.of(failed), () -> {
+                    settle(result);
+                    problems.add(failed.reason());
+                    answer.run();
+                });
             } else {
                 settle(result);
                 replay.start(
@@ -122,6 +143,10 @@ final class SubscriptionRequests {
                         answer);
             }
         };
+        client.events().inTurns(IntStream.range(0, codes.length).iterator(), grantOne, () -> store(granted, stored));
+    }
+
+    private void store(List<Granted> granted, Consumer<Result<Long>> stored) {
         if (granted.isEmpty()) {
             stored.accept(new Result.Done<>(0L));
         } else {
@@ -187,15 +212,14 @@ final class SubscriptionRequests {
         waitingLive.release(pending && from == 0 && result instanceof Result.Done<Long>);
     }
 
-    private void takeBack(List<Granted> granted, int[] codes, Refusal refusal) {
+    private void takeBack(List<Granted> granted, int[] codes, Refusal refusal, Runnable done) {
         if (refusal.isUncertain()) {
             client.closer().accept(refusal);
+            done.run();
             return;
         }
-        for (Granted change : granted.reversed()) {
-            undo(change);
-            codes[change.index] = refusal.reason().code;
-        }
+        granted.forEach(change -> codes[change.index] = refusal.reason().code);
+        client.events().inTurns(granted.reversed().iterator(), this::undo, done);
     }
 
     private void undo(Granted change) {
@@ -210,7 +234,7 @@ final class SubscriptionRequests {
     void unsubscribe(List<String> filters, Consumer<short[]> done) {
         short[] codes = new short[filters.size()];
         List<String> removed = new ArrayList<>();
-        for (int i = 0; i < codes.length; i++) {
+        Consumer<Integer> removeOne = i -> {
             SubscriptionTable.Entry entry = table.find(filters.get(i));
             if (entry != null) {
                 if (entry.overlaps()) {
@@ -222,16 +246,24 @@ final class SubscriptionRequests {
             } else {
                 codes[i] = NO_SUBSCRIPTION_EXISTED;
             }
-        }
+        };
+        client.events()
+                .inTurns(
+                        IntStream.range(0, codes.length).iterator(),
+                        removeOne,
+                        () -> storeRemoval(removed, () -> done.accept(codes)));
+    }
+
+    private void storeRemoval(List<String> removed, Runnable done) {
         if (removed.isEmpty()) {
-            done.accept(codes);
+            done.run();
             return;
         }
         client.session().unsubscribe(removed, client.events().callback(result -> {
             closeIfFailed(result);
             if (result instanceof Result.Done<Long>) {
                 settle(result);
-                done.accept(codes);
+                done.run();
             }
         }));
     }

@@ -11,6 +11,16 @@ public final class HeaderRights {
     private static final String VERSION = "NATS/1.0\r\n";
     private static final byte[] ONLY_HEADER = bytes(VERSION + HEADER + "\r\n");
 
+    private static final String SOURCE = "Nats-Schedule-Source";
+    private static final String ROLLUP = "Nats-Rollup";
+    private static final List<String> CHECKED = List.of("Nats-Schedule-Target", "Nats-Scheduler", SOURCE, ROLLUP);
+
+    /** Each such header is held against a whole permission list. A stream reads only the first of a name. */
+    static final int MAX_CHECKED = 8;
+
+    /** Beyond so many comparisons of a stream's subjects with permissions, a roll-up of all needs the right to purge. */
+    static final int MAX_PAIRS = 100_000;
+
     private HeaderRights() {}
 
     /** Whether a header block may have such a header. Allocates nothing. */
@@ -27,22 +37,51 @@ public final class HeaderRights {
 
     /** Returns the name of a header that the rights do not cover, or null. */
     public static String denied(String headers, StreamSubjects stream, PublishRights publish, PublishRights subscribe) {
-        for (String line : headers.split("\r\n")) {
-            int colon = line.indexOf(':');
-            String name = line.substring(0, Math.max(0, colon));
-            String value = line.substring(colon + 1).replaceFirst("^ +", "");
-            boolean allowed = value.isEmpty()
-                    || switch (name) {
-                        case "Nats-Schedule-Target", "Nats-Scheduler" -> publish.allows(value);
-                        case "Nats-Schedule-Source" -> subscribe.allows(value);
-                        case "Nats-Rollup" -> !value.strip().equalsIgnoreCase("all") || stream.mayBeEmptiedBy(publish);
-                        default -> true;
+        int checked = 0;
+        boolean mayRollUp = false;
+        for (int at = 0, end; at < headers.length(); at = end + 2) {
+            end = headers.indexOf("\r\n", at);
+            end = end < 0 ? headers.length() : end;
+            String name = checkedName(headers, at);
+            int from = name == null ? end : at + name.length() + 1;
+            while (from < end && headers.charAt(from) == ' ') {
+                from++;
+            }
+            if (from == end) {
+                continue;
+            }
+            String value = headers.substring(from, end);
+            boolean allowed = ++checked <= MAX_CHECKED
+                    && switch (name) {
+                        case SOURCE -> subscribe.allows(value);
+                        case ROLLUP -> {
+                            boolean all = value.strip().equalsIgnoreCase("all");
+                            mayRollUp = mayRollUp || (all && mayEmpty(stream, publish));
+                            yield !all || mayRollUp;
+                        }
+                        default -> publish.allows(value);
                     };
             if (!allowed) {
                 return name;
             }
         }
         return null;
+    }
+
+    private static String checkedName(String headers, int line) {
+        for (int i = 0; i < CHECKED.size() && headers.startsWith("Nats-", line); i++) {
+            String name = CHECKED.get(i);
+            if (headers.startsWith(name, line) && headers.startsWith(":", line + name.length())) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    private static boolean mayEmpty(StreamSubjects stream, PublishRights publish) {
+        long pairs = (long) stream.subjects().size()
+                * (publish.allow().size() + publish.deny().size());
+        return (pairs <= MAX_PAIRS ? stream : new StreamSubjects(stream.name(), List.of(">"))).mayBeEmptiedBy(publish);
     }
 
     /**

@@ -188,6 +188,7 @@ final class DeliveryPlan {
     private static final class Builder {
         private final RoutingAccount account;
         private final String subject;
+        private final DenyFilter.Answers denials = new DenyFilter.Answers();
         private final List<Hop> plain = new ArrayList<>(4);
         private final List<Node> nodes = new ArrayList<>(2);
         private final Map<String, List<Hop>> here = new LinkedHashMap<>();
@@ -301,7 +302,7 @@ final class DeliveryPlan {
             // An importer's permissions speak of subjects as the importer sees them.
             return filter != null
                     && filter.denies(
-                            sub.rewrite() == null ? subject : sub.rewrite().rewrite(subject));
+                            sub.rewrite() == null ? subject : sub.rewrite().rewrite(subject), denials);
         }
 
         private Hop hop(SubscriptionEntry sub) {

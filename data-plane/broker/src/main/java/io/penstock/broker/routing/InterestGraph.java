@@ -29,6 +29,8 @@ public final class InterestGraph {
     /** What a miss of the cache counts as against the turn, in deliveries. */
     private static final int MISS_WORK = 8;
 
+    private static final int VISITS_PER_WORK_UNIT = 256;
+
     /** Heap bytes of a subscription with its map entries, and of a node of the tree. */
     private static final int SUBSCRIPTION_BYTES = 320;
 
@@ -109,7 +111,9 @@ public final class InterestGraph {
         DeliveryPlan plan = state.plans.get(tree, message.subjectSlice(), message.subjectHash());
         if (plan == null) {
             plan = makePlan(state, message);
-            lane.spend(MISS_WORK + plan.receivers());
+            // With wildcards, a match can visit every subscription up to the subject's length and yet find none.
+            long mostVisited = (long) tree.size() * message.subjectSlice().length() / VISITS_PER_WORK_UNIT;
+            lane.spend(MISS_WORK + plan.receivers() + (int) Math.min(mostVisited, Lane.WORK_BETWEEN_CHECKS));
         }
         return plan;
     }

@@ -5,11 +5,18 @@ import java.util.Arrays;
 
 /** The queue groups that a message from another server is for. Reused; owned by the lane's thread. */
 public final class QueueNames {
+    /** More names than this are sorted, because each group of a plan looks for its own. */
+    private static final int SCANNED_UP_TO = 16;
+
     private Slice[] names = {};
     private int count;
 
+    /** Null until a long list is searched. */
+    private byte[][] sorted;
+
     void clear() {
         count = 0;
+        sorted = null;
     }
 
     public void add(byte[] bytes, int offset, int length) {
@@ -20,6 +27,7 @@ public final class QueueNames {
             names[count] = new Slice();
         }
         names[count++].set(bytes, offset, length);
+        sorted = null;
     }
 
     boolean isEmpty() {
@@ -27,6 +35,15 @@ public final class QueueNames {
     }
 
     boolean contains(byte[] queue) {
+        if (count > SCANNED_UP_TO) {
+            if (sorted == null) {
+                sorted = Arrays.stream(names, 0, count)
+                        .map(Slice::toArray)
+                        .sorted(Arrays::compare)
+                        .toArray(byte[][]::new);
+            }
+            return Arrays.binarySearch(sorted, queue, Arrays::compare) >= 0;
+        }
         for (int i = 0; i < count; i++) {
             if (names[i].length() == queue.length && names[i].startsWith(queue)) {
                 return true;

@@ -1,23 +1,22 @@
 package io.penstock.broker.sharing;
 
-import java.io.ByteArrayOutputStream;
+import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /** Edits header blocks: {@code NATS/1.0}, lines of {@code Name: value}, an empty line. */
 public final class HeaderBlock {
-    private static final String VERSION_LINE = "NATS/1.0\r\n";
+    private static final String VERSION = "NATS/1.0";
     private static final String END = "\r\n";
 
     private HeaderBlock() {}
 
     /** The first value of a header, or null. */
     public static String first(byte[] block, String name) {
-        String[] lines = lines(block);
+        String text = new String(block, StandardCharsets.ISO_8859_1);
         // The first line is the version, whatever a client wrote there; `with` does not replace it.
-        for (int i = 1; i < lines.length; i++) {
-            if (isNamed(lines[i], name)) {
-                return lines[i].substring(name.length() + 1).strip();
+        for (int at = lineEnd(text, 0) + END.length(); at < text.length(); at = lineEnd(text, at) + END.length()) {
+            if (isNamed(text, at, name)) {
+                return text.substring(at + name.length() + 1, lineEnd(text, at)).strip();
             }
         }
         return null;
@@ -25,35 +24,29 @@ public final class HeaderBlock {
 
     /** The block with one header set, whatever it said under that name before; a null value removes the header. */
     public static byte[] with(byte[] block, String name, String value) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(block.length + name.length() + 128);
-        String[] lines = lines(block);
-        append(out, lines.length > 0 && !lines[0].isEmpty() ? lines[0] + END : VERSION_LINE);
-        for (int i = 1; i < lines.length; i++) {
-            if (!lines[i].isEmpty() && !isNamed(lines[i], name)) {
-                append(out, lines[i] + END);
+        String text = new String(block, StandardCharsets.ISO_8859_1);
+        StringBuilder out = new StringBuilder(block.length + name.length() + 128);
+        int end = lineEnd(text, 0);
+        out.append(end == 0 ? VERSION : text.substring(0, end)).append(END);
+        for (int at = end + END.length(); at < text.length(); at = end + END.length()) {
+            end = lineEnd(text, at);
+            if (end > at && !isNamed(text, at, name)) {
+                out.append(text, at, end).append(END);
             }
         }
         if (value != null) {
-            append(out, name + ": ");
-            out.writeBytes(value.getBytes(StandardCharsets.UTF_8));
-            append(out, END);
+            out.append(name).append(": ").append(Subjects.fromUtf8(value)).append(END);
         }
-        append(out, END);
-        return out.toByteArray();
+        return out.append(END).toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
     // Case is not told apart: a responder might read a forged spelling of the name.
-    private static boolean isNamed(String line, String name) {
-        return line.length() > name.length()
-                && line.charAt(name.length()) == ':'
-                && line.substring(0, name.length()).toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT));
+    private static boolean isNamed(String text, int line, String name) {
+        return text.startsWith(":", line + name.length()) && text.regionMatches(true, line, name, 0, name.length());
     }
 
-    private static String[] lines(byte[] block) {
-        return block.length == 0 ? new String[0] : new String(block, StandardCharsets.ISO_8859_1).split(END, -1);
-    }
-
-    private static void append(ByteArrayOutputStream out, String text) {
-        out.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
+    private static int lineEnd(String text, int from) {
+        int end = text.indexOf(END, from);
+        return end < 0 ? text.length() : end;
     }
 }

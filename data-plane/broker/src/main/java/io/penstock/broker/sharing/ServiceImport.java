@@ -14,6 +14,7 @@ import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.LatencyTracker.Outcome;
 import io.penstock.broker.tracing.MessageTrace;
 import io.penstock.broker.tracing.TraceHeaders;
+import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -75,6 +76,7 @@ final class ServiceImport implements MessageTarget, Wiring {
         String subject = spec.path().toRemote(message.route());
         String mapped = exporter.mappings().map(subject, ThreadLocalRandom.current()::nextInt);
         if (mapped == null
+                || SubjectMappings.isTooLong(subject, mapped)
                 || Management.isInbox(mapped)
                 || (exporter.restriction().stopsAll() && reachesStoredData(mapped))
                 || !staysWithinShare(message, mapped, mapped.startsWith("$JS."))

@@ -31,6 +31,14 @@ record Question(
                 headers.length > 0 && ReplySender.acceptsGzip(headers));
     }
 
+    int bytes() {
+        return headers.length + body.length;
+    }
+
+    Question withoutContent() {
+        return new Question(account, connection, subject, reply, new byte[0], new byte[0], acceptsGzip);
+    }
+
     /** The n-th token of the subject, from 0. */
     String token(int index) {
         return subject.split("\\.", -1)[index];

@@ -19,9 +19,8 @@ public final class SystemAccount implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SystemAccount.class);
 
     /** Questions that may wait; more are answered by nobody, which the asker learns at once. */
-    private static final int MAX_WAITING_QUESTIONS = 4096;
-
     private static final int STATS_SECONDS = 10;
+
     private static final int CONNECTIONS_SECONDS = 30;
 
     private final Broker broker;
@@ -58,7 +57,7 @@ public final class SystemAccount implements AutoCloseable {
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_QUESTIONS),
+                new ArrayBlockingQueue<>(WaitingQuestions.MAX_WAITING),
                 Thread.ofPlatform().daemon().name("penstock-system").factory());
         ServerInfo server = new ServerInfo(broker, clock);
         ServerStats stats = new ServerStats(broker, server);
@@ -76,7 +75,7 @@ public final class SystemAccount implements AutoCloseable {
                         new ClaimsServices(broker, directory, system, server, replies, services, claimsThread);
                 claims.start();
                 ActiveAccounts active = new ActiveAccounts(broker, replies, clock);
-                var _ = system.subscribe(ActiveAccounts.SUBJECT, null, services.target(active::answer, executor));
+                var _ = system.subscribe(ActiveAccounts.SUBJECT, null, services.target(active::answer));
             }
             broker.addEvents(events);
             if (broker.options().cluster() != null) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,12 +43,15 @@ public final class SystemServices {
     /** Endpoints of the server that nobody plugs in. */
     private static final Set<String> BUILT_IN = Set.of("IDZ", "STATSZ", "KICK", "LDM", "RELOAD");
 
+    /** A tenant's questions have a few options at most. */
+    private static final int MAX_TENANT_BYTES = 16 * 1024;
+
     private static final int BAD_REQUEST = 400;
     private static final int INTERNAL_ERROR = 500;
 
     private final Broker broker;
     private final InstantSource clock;
-    private final Executor executor;
+    private final WaitingQuestions waiting;
     private final ReplySender replies;
     private final ServerStats stats;
     private final AccountReports reports;
@@ -71,7 +75,7 @@ public final class SystemServices {
             AccountReports reports) {
         this.broker = broker;
         this.clock = clock;
-        this.executor = executor;
+        this.waiting = new WaitingQuestions(executor);
         this.replies = replies;
         this.stats = stats;
         this.reports = reports;
@@ -143,7 +147,7 @@ public final class SystemServices {
 
     /** Subscribes to questions that the node answers to which they are put. */
     private void subscribeHere(Account account, String pattern, Handler handler) {
-        var _ = account.subscribeLocal(pattern, null, target(handler, executor));
+        var _ = account.subscribeLocal(pattern, null, target(handler));
     }
 
     private void subscribe(Account account, String pattern, Handler handler) {
@@ -152,7 +156,7 @@ public final class SystemServices {
 
     /** Subscribes; subjects that are not known have no responder, which the asker learns at once. */
     private void subscribe(Account account, String pattern, Predicate<String> known, Handler handler) {
-        MessageTarget target = target(handler, executor);
+        MessageTarget target = target(handler);
         var _ = account.subscribe(
                 pattern, null, message -> known.test(message.subject()) ? target.deliver(message) : 0);
     }
@@ -171,11 +175,27 @@ public final class SystemServices {
         return subject.substring(subject.lastIndexOf('.') + 1);
     }
 
+    /** Answers on the services' thread, in the turn of the asker's account. */
+    MessageTarget target(Handler handler) {
+        return queue(question -> {
+            if (question.account().isSystem() || question.bytes() <= MAX_TENANT_BYTES) {
+                waiting.execute(question.account(), () -> run(question, handler));
+                return;
+            }
+            Question emptied = question.withoutContent();
+            String error = "a request can have at most " + MAX_TENANT_BYTES + " bytes";
+            waiting.execute(emptied.account(), () -> replies.error(emptied, BAD_REQUEST, error));
+        });
+    }
+
     MessageTarget target(Handler handler, Executor on) {
+        return queue(question -> on.execute(() -> run(question, handler)));
+    }
+
+    private static MessageTarget queue(Consumer<Question> queue) {
         return (RoutedMessage message) -> {
-            Question question = Question.of(message);
             try {
-                on.execute(() -> run(question, handler));
+                queue.accept(Question.of(message));
                 return 1;
             } catch (RejectedExecutionException e) {
                 // Too many questions wait; the asker learns at once that nobody answers.

@@ -7,6 +7,9 @@ import java.util.function.IntFunction;
 
 /** The headers and payload of a message while it is routed. It is reused, and owned by the lane's thread. */
 public final class Content {
+    /** The largest header block that a client or a leaf node may send: four times what a stream stores. */
+    public static final int MAX_HEADER_BYTES = 256 * 1024;
+
     private final Slice headers = new Slice();
     private final Slice payload = new Slice();
 

@@ -1,6 +1,7 @@
 package io.penstock.broker.transport;
 
 import io.penstock.broker.internal.Restriction;
+import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -62,6 +63,16 @@ public final class ErrorText {
     /** Worded as a permissions violation, which client libraries report and survive. */
     public static String tooLarge(String subject, int bytes, int limit) {
         return publishDenied(subject) + ": " + PAYLOAD + ": " + bytes + " bytes, and the limit is " + limit;
+    }
+
+    public static String headersTooLarge(String subject, int bytes) {
+        return publishDenied(subject) + ": " + PAYLOAD + ": " + bytes + " bytes of headers, and the limit is "
+                + Content.MAX_HEADER_BYTES;
+    }
+
+    public static String mappedTooLong(String subject, int bytes) {
+        return publishDenied(subject) + ": its mapping gives a subject of " + bytes + " bytes, and the limit is "
+                + SubjectMappings.MAX_RESULT_BYTES;
     }
 
     public static String messageRefused(String action, String subject, String cause) {

@@ -118,10 +118,14 @@ public final class LoopLane extends Lane {
 
     @Override
     void checkTurn() {
-        if (reader != null
-                && System.nanoTime() - now > Math.max(SHORTEST_TURN_NANOS, TURN_NANOS / (1 + waitingReaders))) {
+        if (reader != null && isTurnOver(now)) {
             reader.input().endTurn();
         }
+    }
+
+    /** Whether work that began at this {@link System#nanoTime} has had its turn. */
+    public boolean isTurnOver(long start) {
+        return System.nanoTime() - start > Math.max(SHORTEST_TURN_NANOS, TURN_NANOS / (1 + waitingReaders));
     }
 
     /** Gives a connection whose turn has ended another one later. */

@@ -3,6 +3,7 @@ package io.penstock.broker.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,16 @@ class ScopeTemplateTest {
         assertThatThrownBy(() -> ScopeTemplate.expand(tooMany, many))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("4096");
+    }
+
+    @Test
+    void boundsTheTextOfEntriesThatComeToNothing() {
+        List<String> tags = IntStream.range(0, 64).mapToObj(i -> "t:" + i).toList();
+        ScopeTemplate.Values many = new ScopeTemplate.Values("n", "U", tags, "a", "A", List.of());
+        List<String> entries = Collections.nCopies(1000, "{{tag(t)}}.{{tag(t)}}.{{tag(none)}}");
+        PermissionsConfig template = new PermissionsConfig(entries, List.of(), List.of(), List.of(), null);
+
+        assertThatThrownBy(() -> ScopeTemplate.expand(template, many)).hasMessageContaining("16777216 characters");
     }
 
     private static PermissionsConfig expand(List<String> allow, List<String> deny) throws RefusedException {

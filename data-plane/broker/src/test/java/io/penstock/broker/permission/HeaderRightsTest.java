@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.StreamSubjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,23 @@ class HeaderRightsTest {
         PublishRights rights = new PublishRights(true, List.of(allow), List.of(deny));
         StreamSubjects stream = new StreamSubjects("A", List.of("a.*"));
         assertThat(HeaderRights.denied("NATS/1.0\r\n" + line + "\r\n\r\n", stream, rights, PublishRights.NONE))
+                .isEqualTo(denied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8,", "9, Nats-Scheduler", "10000, Nats-Scheduler"})
+    void onlySoManyHeadersAreHeldAgainstTheLists(int lines, String denied) {
+        String headers = "NATS/1.0\r\n" + "Nats-Scheduler: a\r\n".repeat(lines) + "\r\n";
+        assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL))
+                .isEqualTo(denied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, a.>,", "101, a.>, Nats-Rollup", "101, $JS.API.STREAM.PURGE.A,"})
+    void aRollUpOfVeryManySubjectsNeedsTheRightToPurge(int subjects, String allow, String denied) {
+        PublishRights rights = new PublishRights(true, Collections.nCopies(1000, allow), List.of());
+        StreamSubjects stream = new StreamSubjects("A", Collections.nCopies(subjects, "a.b"));
+        assertThat(HeaderRights.denied("NATS/1.0\r\nNats-Rollup: all\r\n\r\n", stream, rights, PublishRights.NONE))
                 .isEqualTo(denied);
     }
 

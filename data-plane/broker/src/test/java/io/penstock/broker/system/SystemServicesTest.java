@@ -5,10 +5,12 @@ import static io.penstock.broker.testing.TestingOperator.dial;
 import static io.penstock.broker.testing.TestingOperator.encode;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Account;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
@@ -28,8 +30,10 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -376,6 +380,33 @@ class SystemServicesTest {
             assertThat(in.lines().anyMatch(line -> line.contains("\"ldm\":true")))
                     .isTrue();
         }
+    }
+
+    @Test
+    void aTenantsQuestionHasABound() throws Exception {
+        try (TestingWire wire = admitted()) {
+            assertThat(wire.request("$SYS.REQ.USER.INFO", " ".repeat(16_384)).payload())
+                    .doesNotContain("error");
+            assertThat(wire.request("$SYS.REQ.USER.INFO", " ".repeat(16_385)).payload())
+                    .contains("a request can have at most 16384 bytes");
+        }
+    }
+
+    @Test
+    void aTenantsQuestionsLeaveRoomAndTurnsForOthers() throws Exception {
+        admitted().close();
+        List<Runnable> thread = new ArrayList<>();
+        List<String> answered = new ArrayList<>();
+        WaitingQuestions waiting = new WaitingQuestions(thread::add);
+        Account tenant = broker.broker().accounts().find(ACME.publicKey());
+        for (int i = 0; i < WaitingQuestions.MAX_OF_TENANT; i++) {
+            waiting.execute(tenant, () -> answered.add("tenant"));
+        }
+
+        assertThatThrownBy(() -> waiting.execute(tenant, () -> {})).isInstanceOf(RejectedExecutionException.class);
+        waiting.execute(broker.broker().accounts().system(), () -> answered.add("other"));
+        thread.forEach(Runnable::run);
+        assertThat(answered.indexOf("other")).isOne();
     }
 
     @Test

@@ -110,12 +110,14 @@ public final class MqttWireClient implements AutoCloseable {
     }
 
     public int unsubscribe(String filter) {
-        send(new Fields()
-                .int16(nextId())
-                .properties(version, new Fields())
-                .text(filter)
-                .packet(Packet.Type.UNSUBSCRIBE, 2));
+        sendUnsubscribe(List.of(filter));
         return expect(Packet.Type.UNSUBACK, lastId).reason();
+    }
+
+    public void sendUnsubscribe(List<String> filters) {
+        Fields fields = new Fields().int16(nextId()).properties(version, new Fields());
+        filters.forEach(fields::text);
+        send(fields.packet(Packet.Type.UNSUBSCRIBE, 2));
     }
 
     public int publish(String topic, String payload, int qos) {
