@@ -17,7 +17,7 @@ import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
 import { snapshotList } from './snapshots/route';
-import { profile, secondFactor, ssoFind, ssoStart } from './sign-in/routes';
+import { afterReset, profile, secondFactor, secrets, ssoFind, ssoStart } from './sign-in/routes';
 import { tabSearch } from './routes/tab-search';
 import type { Crumb } from './frame/crumb';
 
@@ -150,6 +150,8 @@ const routeTree = root.addChildren([
   resetPassword,
   signedOut,
   profile,
+  secrets,
+  afterReset,
   secondFactor,
   ssoFind,
   ssoStart,

@@ -11,6 +11,15 @@ export const SIGN_IN: readonly Shot[] = [
       (api.state.signIn.provider = { issuer: 'https://login.meridian-freight.example', client_id: 'penstock' }),
   },
   { name: 'profile', path: '/profile' },
+  { name: 'after-reset', path: '/after-reset' },
+  {
+    name: 'secrets-revoke',
+    path: '/secrets',
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Tick all' }).click();
+      await page.getByRole('button', { name: 'Revoke ticked' }).click();
+    },
+  },
   { name: 'sso-find', path: '/sso' },
   { name: 'sso-start', path: `/sso/${IDS.org}` },
   { name: 'sso-required', path: A, before: (api) => requireSignIn(api, 'sso') },

@@ -1549,7 +1549,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Hide the checklist */
+        /** Hide the checklist for yourself */
         post: operations["dismissOnboarding"];
         delete?: never;
         options?: never;
@@ -3269,7 +3269,7 @@ export interface paths {
         put?: never;
         /**
          * Change your password
-         * @description Ends this session at once and the others within 5 minutes, and removes the links to single sign-on. API tokens stay.
+         * @description Ends all your sessions, and removes the links to single sign-on. API tokens and credentials stay: see listOwnSecrets.
          */
         post: operations["changePassword"];
         delete?: never;
@@ -3392,6 +3392,26 @@ export interface paths {
          * @description A wrong code gives 422. After 5 wrong codes in a row the next try must wait (429), from one minute up to one hour.
          */
         post: operations["verifySecondFactor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/secrets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the working secrets that your login made
+         * @description Personal tokens, tokens of service accounts, NATS credentials and passwords, and open invitations, in the organisations that admit the session. A new password ends none of them.
+         */
+        get: operations["listOwnSecrets"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -10315,7 +10335,7 @@ export interface components {
             connected: components["schemas"]["OnboardingConnected"];
             published: components["schemas"]["OnboardingStep"];
             stream_created: components["schemas"]["OnboardingStep"];
-            /** @description Also true in an account with your own signing key, since the steps follow only issued credentials. */
+            /** @description Whether you have hidden the list. Also true in an account with your own signing key, since the steps follow only issued credentials. */
             dismissed: boolean;
         };
         OnboardingConnected: {
@@ -10411,6 +10431,29 @@ export interface components {
              * @description In the 30 days that end today.
              */
             month: number;
+        };
+        OwnSecret: {
+            /** @description Of the issuance, token or invitation, whose own route revokes it. */
+            id: string;
+            /** @enum {string} */
+            kind: "personal_token" | "token" | "credential" | "password" | "invitation";
+            /** @description Of the user or the token, or the invited address. */
+            name: string;
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string;
+            /** @description The user's account, the token's service account, or the invitation's role. */
+            detail: string | null;
+            /**
+             * Format: date-time
+             * @description When it was made, rotated or sent.
+             */
+            shown_at: string;
+            /** Format: date-time */
+            last_used_at: string | null;
+        };
+        OwnSecretPage: {
+            data: components["schemas"]["OwnSecret"][];
+            page: components["schemas"]["Page"];
         };
         Page: {
             /** @description Cursor for `page[after]`. */
@@ -21850,6 +21893,31 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listOwnSecrets: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OwnSecretPage"];
+                };
             };
             default: components["responses"]["Problem"];
         };

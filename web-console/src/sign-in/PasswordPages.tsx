@@ -125,7 +125,7 @@ export function ResetPasswordPage() {
   return (
     <AuthFrame tab="New password" gateOpen={false}>
       <h1>Choose a new password</h1>
-      <p className="lead">All your sessions end, on every device. You sign in with the new password on the next page.</p>
+      <p className="lead">All your sessions end, on every device. You then sign in, and can revoke what was made with your login.</p>
       <form
         className="stack"
         onSubmit={(event) => {

@@ -36,6 +36,11 @@ function Profile({ me }: { me: Me }): ReactElement {
       <Row label="E-mail address" value={email}>
         {opens('email', 'Change address')}
       </Row>
+      <Row label="Your secrets" value="Tokens, credentials and invitations that you made">
+        <Link className="btn" to="/secrets">
+          Review
+        </Link>
+      </Row>
       {bySso ? (
         <>
           <p className="ink2">

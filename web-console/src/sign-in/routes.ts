@@ -21,6 +21,20 @@ export const profile = createRoute({
   component: lazyRouteComponent(() => import('./ProfilePage'), 'ProfilePage'),
 });
 
+export const secrets = createRoute({
+  getParentRoute: () => root,
+  path: '/secrets',
+  staticData: { crumb: { text: 'Your secrets' } },
+  component: lazyRouteComponent(() => import('./SecretsPage'), 'SecretsPage'),
+});
+
+export const afterReset = createRoute({
+  getParentRoute: () => root,
+  path: '/after-reset',
+  staticData: { crumb: { text: 'Your secrets' } },
+  component: lazyRouteComponent(() => import('./SecretsPage'), 'AfterResetPage'),
+});
+
 export const ssoFind = createRoute({
   getParentRoute: () => root,
   path: '/sso',

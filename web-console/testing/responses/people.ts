@@ -36,6 +36,18 @@ function memberSecrets({ state, id, now }: Call) {
   ]);
 }
 
+function ownSecrets({ now }: Call) {
+  const made = (days: number) => ({ organization_id: IDS.org, shown_at: iso(now - days * DAY), last_used_at: null });
+  const used = { last_used_at: iso(now - DAY / 12) };
+  return page([
+    { ...made(30), ...used, id: idOf('iss', '901'), kind: 'credential', name: 'dispatch-worker', detail: 'orders' },
+    { ...made(9), id: idOf('iss', '902'), kind: 'password', name: 'scanner-14', detail: 'orders' },
+    { ...made(0.02), id: idOf('inv', '903'), kind: 'invitation', name: 'unknown@elsewhere.example', detail: 'admin' },
+    { ...made(0.01), id: idOf('tok', '904'), kind: 'personal_token', name: 'backdoor', detail: null },
+    { ...made(60), ...used, id: idOf('tok', '905'), kind: 'token', name: 'deploy', detail: 'terraform' },
+  ]);
+}
+
 const OUTBOUND = [
   { kind: 'invitation', today: 2, month: 7 },
   { kind: 'channel_code', today: 0, month: 1 },
@@ -81,6 +93,7 @@ export const peopleRoutes = [
       return withSecret(token);
     },
     'GET /staff/tenants/{org}/outbound': () => ({ counts: OUTBOUND }),
+    'GET /me/secrets': ownSecrets,
     'GET /me/tokens': ({ state }) => tokensOf(state, ME),
     'POST /me/tokens': (call) => createToken(call, { kind: 'user', id: ME, name: call.state.person.email }),
     'DELETE /me/tokens/{token}': ({ state, id }) => (byId(state.access.tokens, id).state = 'revoked'),

@@ -39,6 +39,19 @@ class MigrationTest {
             "insert into resource_locator (id, org_id) values ('proj_1', 'org_1'), ('acct_1', 'org_1'), ('skg_1', 'org_1'),"
                     + " ('usr_1', 'org_1')");
 
+    /** Only {@code usrp_1} is still a member. The last one was sent after its address had joined. */
+    private static final String INVITATIONS = """
+            insert into invitation (id, org_id, email, role, state, secret_hash, inviter_id, inviter_name, sent_count,
+                last_sent_at, created_at, expires_at, accepted_at, accepted_by, version)
+              select id, 'org_1', email, role, state, id, 'usrp_1', 'a', 1, now() + days * interval '1 day', now(), now(),
+                case state when 'accepted' then now() end, person, 0
+              from (values
+                ('joined', 'a@b.test', 'owner', 'accepted', -1, 'usrp_1'), ('of_member', 'a@b.test', 'admin', 'pending', -1, null),
+                ('removed', 'c@b.test', 'viewer', 'accepted', -1, 'usrp_2'), ('left_over', 'c@b.test', 'admin', 'pending', -1, null),
+                ('of_deleted', 'd@b.test', 'viewer', 'accepted', -1, 'usrp_3'),
+                ('anew', 'c@b.test', 'developer', 'pending', 1, null)) given (id, email, role, state, days, person)
+            """;
+
     @Test
     void tenantOfTheFirstVersionKeepsEverythingAndIsSentToTheBrokerAgain() throws Exception {
         try (EmbeddedPostgres database = EmbeddedPostgres.builder()
@@ -58,7 +71,18 @@ class MigrationTest {
             flyway(url).target("51").load().migrate();
             statement.execute("insert into stream_record (account_id, name, org_id, deletion_protection)"
                     + " values ('acct_1', 'A', 'org_1', true), ('acct_1', 'B', 'org_1', true)");
+            flyway(url).target("610").load().migrate();
+            statement.execute("update account set onboarding_dismissed_at = now()");
+            statement.execute(INVITATIONS);
+            statement.execute("insert into app_user (id, sub, email, name, created_at, last_login_at, deleted_at)"
+                    + " values ('usrp_3', 'gone', 'usrp_3@deleted.invalid', 'Deleted person', now(), now(), now())");
             flyway(url).load().migrate();
+            assertThat(one(statement, "select principal_id from onboarding_dismissal"))
+                    .isEqualTo("usrp_1");
+            assertThat(one(statement, "select string_agg(id, ',') from invitation where state = 'revoked'"))
+                    .isEqualTo("left_over");
+            assertThat(one(statement, "select email from invitation where id = 'of_deleted'"))
+                    .endsWith("@deleted.invalid");
             assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',' order by kind) from due_task"))
                     .isEqualTo("account.sign acct_1,streams.protect acct_1");
             Entitlement entitlement = new ObjectMapper()

@@ -51,6 +51,14 @@ class OperationMatrixTest extends ApiTest {
             "failBackStream",
             "promoteMirror");
 
+    /** The first changes the caller's own view. The others only compute an answer. */
+    private static final Set<String> OPEN_TO_READERS = Set.of(
+            "dismissOnboarding",
+            "checkAdvisor",
+            "lookUpSchema",
+            "checkSchemaCompatibility",
+            "checkVersionCompatibility");
+
     /** Fields of bodies that hold ids. A new one needs a row here. */
     private static final Map<String, Set<String>> FOREIGN_IDS = Map.ofEntries(
             Map.entry("createUser", Set.of("signing_key_group_id")),
@@ -196,6 +204,33 @@ class OperationMatrixTest extends ApiTest {
                             .code())
                     .isEqualTo("csrf_failed");
         });
+    }
+
+    @Test
+    void readRightsChangeNothingThatOthersSee() {
+        useOwnTenant();
+        String events = "/v1/orgs/" + tenant.org() + "/audit-events?page[size]=500";
+        String checklist = tenant.accountPath() + "/onboarding";
+        List<ApiClient> readers = List.of(
+                tenant.join(base, "viewer", null),
+                ApiClient.withToken(base, tenant.token("admin", "*:read", "messages:read")));
+        JsonNode before = tenant.api().get(events).body().path("data");
+
+        for (ApiClient reader : readers) {
+            assertThat(operations.stream()
+                            .filter(Operation::changes)
+                            .filter(one -> !one.permission().isEmpty())
+                            .filter(one ->
+                                    reader.call(one.method(), path(one, ids), body(one, ids), withEtag(headers()))
+                                                    .status()
+                                            != 403)
+                            .map(Operation::id))
+                    .containsExactlyInAnyOrderElementsOf(OPEN_TO_READERS);
+            assertThat(reader.get(checklist).text("dismissed")).isEqualTo("true");
+        }
+
+        assertThat(tenant.api().get(checklist).text("dismissed")).isEqualTo("false");
+        assertThat(tenant.api().get(events).body().path("data")).isEqualTo(before);
     }
 
     @Test

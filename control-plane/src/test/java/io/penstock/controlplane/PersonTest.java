@@ -51,7 +51,8 @@ class PersonTest extends ApiTest {
         assertThat(confirm(token, "short").code()).isEqualTo("validation_failed");
         directory.failToEndSessionsOnce(ines.sub());
         assertThat(confirm(token, "the second password").status()).isEqualTo(503);
-        assertThat(confirm(token, "the second password").text("login_url")).startsWith("/auth/login?redirect=/");
+        assertThat(confirm(token, "the second password").text("login_url"))
+                .startsWith("/auth/login?redirect=/after-reset");
         assertThat(directory.isPassword(ines.sub(), "the second password")).isTrue();
         assertThat(directory.sessionsEnded(ines.sub())).isTrue();
         assertThat(confirm(token, "the third password").code()).isEqualTo("state_conflict");

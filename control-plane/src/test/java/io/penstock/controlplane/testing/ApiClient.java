@@ -91,6 +91,22 @@ public final class ApiClient {
         return client;
     }
 
+    public ApiClient with(String header, String value) {
+        ApiClient other = without(header);
+        other.session.put(header, value);
+        return other;
+    }
+
+    /** What identifies the caller. */
+    public Map<String, String> headers() {
+        return Map.copyOf(session);
+    }
+
+    /** The person's id at the identity provider. */
+    public String subject() {
+        return session.get(TestingIdentity.HEADER).split("\\|", -1)[0];
+    }
+
     public ApiClient without(String header) {
         ApiClient other = new ApiClient(base);
         other.session.putAll(session);

@@ -65,6 +65,22 @@ public record Tenant(ApiClient api, String email, String org, String project, St
         return link.group(1);
     }
 
+    /** The token that follows {@code path} in the mail that {@code send} causes. */
+    public static String linkMailedBy(String email, String path, Runnable send) {
+        MockMailbox mailbox = CDI.current().select(MockMailbox.class).get();
+        int before = mailbox.getMailsSentTo(email).size();
+        send.run();
+        Pattern link = Pattern.compile(Pattern.quote(path) + "([\\w-]+)");
+        return Await.until(
+                Duration.ofSeconds(60),
+                () -> List.copyOf(mailbox.getMailsSentTo(email)).stream()
+                        .skip(before)
+                        .flatMap(mail -> link.matcher(mail.getText()).results())
+                        .map(found -> found.group(1))
+                        .findFirst()
+                        .orElse(null));
+    }
+
     /** A service account with a role, and a token of it with these scopes. */
     public String token(String role, String... scopes) {
         String name = "sa-" + UUID.randomUUID().toString().substring(0, 8);

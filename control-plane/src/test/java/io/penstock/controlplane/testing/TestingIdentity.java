@@ -1,5 +1,6 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.controlplane.people.identity.ServerSideTokens;
 import io.quarkus.security.identity.IdentityProviderManager;
 import io.quarkus.security.identity.SecurityIdentity;
 import io.quarkus.security.runtime.QuarkusSecurityIdentity;
@@ -20,12 +21,17 @@ public class TestingIdentity implements HttpAuthenticationMechanism {
     /** For a session by single sign-on: `provider|auth_time`. */
     static final String PROVIDER = "X-Testing-Provider";
 
+    /** The id of a session record, which the session then ends with. */
+    public static final String RECORD = "X-Testing-Record";
+
     @Override
     public Uni<SecurityIdentity> authenticate(RoutingContext context, IdentityProviderManager manager) {
         String session = context.request().getHeader(HEADER);
         if (session == null) {
             return Uni.createFrom().nullItem();
         }
+        // The key under which ServerSideTokens leaves the cookie's id.
+        context.put(ServerSideTokens.class.getName(), context.request().getHeader(RECORD));
         String[] parts = session.split("\\|");
         QuarkusSecurityIdentity.Builder identity = QuarkusSecurityIdentity.builder();
         String provider = context.request().getHeader(PROVIDER);

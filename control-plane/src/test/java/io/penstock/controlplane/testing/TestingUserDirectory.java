@@ -1,5 +1,6 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.controlplane.people.identity.PasswordTimes;
 import io.penstock.controlplane.people.identity.UserDirectory;
 import io.penstock.controlplane.people.identity.UserDirectory.DirectoryUser;
 import io.penstock.support.problem.ErrorCode;
@@ -7,6 +8,7 @@ import io.penstock.support.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Alternative
 @Unremovable
 @ApplicationScoped
-public class TestingUserDirectory implements UserDirectory {
+public class TestingUserDirectory implements UserDirectory, PasswordTimes {
     /** A password that begins like this does not meet the policy. */
     public static final String REFUSED = "refused by policy";
 
@@ -26,6 +28,7 @@ public class TestingUserDirectory implements UserDirectory {
     private final Set<String> staff = ConcurrentHashMap.newKeySet();
     private final Map<String, DirectoryUser> byId = new ConcurrentHashMap<>();
     private final Map<String, String> passwords = new ConcurrentHashMap<>();
+    private final Map<String, Instant> setByAdministrator = new ConcurrentHashMap<>();
 
     @Override
     public Optional<DirectoryUser> findByEmail(String email) {
@@ -94,6 +97,16 @@ public class TestingUserDirectory implements UserDirectory {
     @Override
     public boolean isStaff(String id) {
         return staff.contains(id);
+    }
+
+    @Override
+    public Optional<Instant> passwordSetAt(String id) {
+        return Optional.ofNullable(setByAdministrator.get(id));
+    }
+
+    /** As by the provider's administrator. Other changes have no date here, so the service must end sessions itself. */
+    public void passwordWasSet(String id, Instant at) {
+        setByAdministrator.put(id, at);
     }
 
     public void makeStaff(String id) {

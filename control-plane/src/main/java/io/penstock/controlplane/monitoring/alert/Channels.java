@@ -12,6 +12,7 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.tenants.access.Senders;
 import io.penstock.egress.WebhookUrl;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -36,6 +37,7 @@ class Channels {
     private final Audit audit;
     private final Ids ids;
     private final Clock clock;
+    private final Senders senders;
 
     Channels(
             ChannelRepository rows,
@@ -49,7 +51,8 @@ class Channels {
             AlertLimits limits,
             Audit audit,
             Ids ids,
-            Clock clock) {
+            Clock clock,
+            Senders senders) {
         this.rows = rows;
         this.rules = rules;
         this.secrets = secrets;
@@ -62,6 +65,7 @@ class Channels {
         this.audit = audit;
         this.ids = ids;
         this.clock = clock;
+        this.senders = senders;
     }
 
     record Code(String text, Recipient to) {
@@ -209,6 +213,7 @@ class Channels {
             return null;
         }
         quotas.require(row.orgId, Quotas.Kind.CONFIRMATIONS);
+        senders.require(scope);
         Recipient to = mailLimits.admit(MailLimits.Kind.CHANNEL_CODE, scope, row.target);
         outbound.add(row.orgId, Outbound.Kind.CHANNEL_CODE, 1);
         return new Code(secrets.newCode(row), to);

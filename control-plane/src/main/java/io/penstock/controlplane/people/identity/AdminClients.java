@@ -7,6 +7,7 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.net.http.HttpClient;
+import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.keycloak.admin.client.Keycloak;
@@ -18,6 +19,9 @@ class AdminClients {
     private final KeycloakAdminClientConfig config;
     private final String serverUrl;
     private final ClientSecret secret;
+    private Shared shared;
+
+    private record Shared(String secret, Keycloak client) {}
 
     AdminClients(
             KeycloakAdminClientConfig config,
@@ -35,11 +39,29 @@ class AdminClients {
     @Produces
     @RequestScoped
     Keycloak open() {
+        return open(secret.accepted());
+    }
+
+    /** One client that keeps its token and connections, until Keycloak accepts another secret. Do not close it. */
+    Keycloak shared() {
+        String accepted = secret.accepted();
+        synchronized (this) {
+            if (shared == null || !Objects.equals(shared.secret(), accepted)) {
+                if (shared != null) {
+                    shared.client().close();
+                }
+                shared = new Shared(accepted, open(accepted));
+            }
+            return shared.client();
+        }
+    }
+
+    private Keycloak open(String clientSecret) {
         return KeycloakBuilder.builder()
                 .serverUrl(serverUrl)
                 .realm(config.realm())
                 .clientId(config.clientId())
-                .clientSecret(secret.accepted())
+                .clientSecret(clientSecret)
                 .grantType(config.grantType().asString())
                 .username(config.username().orElse(null))
                 .password(config.password().orElse(null))

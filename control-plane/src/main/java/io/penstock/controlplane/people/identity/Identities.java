@@ -36,12 +36,14 @@ public class Identities {
     private final CurrentIdentityAssociation association;
     private final Users users;
     private final SecondFactors factors;
+    private final SessionCheck check;
     private Session found;
 
-    Identities(CurrentIdentityAssociation association, Users users, SecondFactors factors) {
+    Identities(CurrentIdentityAssociation association, Users users, SecondFactors factors, SessionCheck check) {
         this.association = association;
         this.users = users;
         this.factors = factors;
+        this.check = check;
     }
 
     /** A person and the identity provider's id of the session, which stays the same when tokens are refreshed. */
@@ -83,6 +85,7 @@ public class Identities {
         if (sub == null || email == null) {
             throw unauthenticated();
         }
+        check.require(sub);
         String name = (String) claims.apply("name");
         String sid = Objects.toString(claims.apply("sid"), "");
         String provider = (String) claims.apply(PROVIDER);

@@ -39,7 +39,9 @@ public class PasswordMails {
 
     void changed(Principal who) {
         String text = "The password of your login was changed, and all sessions were ended.\n\n"
-                + "If it was not you, choose another one now:\n" + mails.link("/forgot-password");
+                + "Tokens, credentials and invitations that your login made still work. Check them here:\n"
+                + mails.link("/secrets")
+                + "\n\nIf it was not you, choose another one now:\n" + mails.link("/forgot-password");
         tenancy.asUser(who, () -> {
             queue.toPerson(who, "Your Penstock password was changed", text);
             return null;

@@ -42,6 +42,7 @@ public class PasswordResets {
     private final MemberAudit audit;
     private final Clock clock;
     private final Users users;
+    private final Sessions sessions;
 
     PasswordResets(
             Tenancy tenancy,
@@ -53,7 +54,8 @@ public class PasswordResets {
             PersistentMacs macs,
             MemberAudit audit,
             Clock clock,
-            Users users) {
+            Users users,
+            Sessions sessions) {
         this.tenancy = tenancy;
         this.directory = directory;
         this.mails = mails;
@@ -64,6 +66,7 @@ public class PasswordResets {
         this.audit = audit;
         this.clock = clock;
         this.users = users;
+        this.sessions = sessions;
     }
 
     private record Sent(int count, Instant first, Instant last) {}
@@ -140,13 +143,14 @@ public class PasswordResets {
         directory.replacePassword(sub, password);
         // The link is spent last, so that it can be used again if the directory fails.
         directory.endSessions(sub);
+        sessions.endAll(sub);
         boolean first = tenancy.holding(hash, () -> use(hash));
         if (!first) {
             throw ended();
         }
         String email = noted(sub);
         return new PasswordResetDone(
-                "/auth/login?redirect=/&login_hint=" + URLEncoder.encode(email, StandardCharsets.UTF_8));
+                "/auth/login?redirect=/after-reset&login_hint=" + URLEncoder.encode(email, StandardCharsets.UTF_8));
     }
 
     private String live(String hash) {

@@ -11,12 +11,15 @@ class Passwords {
     private final PasswordResets resets;
     private final PasswordMails mails;
     private final MemberAudit audit;
+    private final Sessions sessions;
 
-    Passwords(UserDirectory directory, PasswordResets resets, PasswordMails mails, MemberAudit audit) {
+    Passwords(
+            UserDirectory directory, PasswordResets resets, PasswordMails mails, MemberAudit audit, Sessions sessions) {
         this.directory = directory;
         this.resets = resets;
         this.mails = mails;
         this.audit = audit;
+        this.sessions = sessions;
     }
 
     void require(Principal who, String current) {
@@ -33,6 +36,7 @@ class Passwords {
         resets.revoke(who.email());
         directory.replacePassword(who.sub(), password);
         Rollback.onFailure(() -> directory.endSessions(who.sub()), () -> directory.replacePassword(who.sub(), current));
+        sessions.endAll(who.sub());
         mails.changed(who);
         audit.record(who, "member.password_changed");
     }

@@ -34,6 +34,7 @@ public class PersonActions {
     private final Audit audit;
     private final Sql sql;
     private final Clock clock;
+    private final Sessions sessions;
 
     PersonActions(
             Tenancy tenancy,
@@ -45,7 +46,8 @@ public class PersonActions {
             MailQueue mails,
             Audit audit,
             Sql sql,
-            Clock clock) {
+            Clock clock,
+            Sessions sessions) {
         this.tenancy = tenancy;
         this.organizations = organizations;
         this.persons = persons;
@@ -56,6 +58,7 @@ public class PersonActions {
         this.audit = audit;
         this.sql = sql;
         this.clock = clock;
+        this.sessions = sessions;
     }
 
     /** Every call reads the person's row, so sessions and personal tokens stop with the commit. */
@@ -97,15 +100,22 @@ public class PersonActions {
     public void unblock(Principal who) {
         boolean changed = change(
                 who,
-                () -> sql.update(
-                                "update app_user set blocked_since = null where id = ?1 and blocked_since is not null",
-                                who.userId())
-                        > 0,
+                () -> liftBlock(who),
                 "Your Penstock login works again",
                 "Our staff have ended the block. You can sign in, and your personal API tokens work again.");
         if (changed) {
             inOrganizations(who, "member.unblocked", _ -> {});
         }
+    }
+
+    /** The sessions from before were kept only to tell their browsers of the block. */
+    private boolean liftBlock(Principal who) {
+        int lifted = sql.update(
+                "update app_user set blocked_since = null where id = ?1 and blocked_since is not null", who.userId());
+        if (lifted > 0) {
+            sessions.deleteAll(who.sub());
+        }
+        return lifted > 0;
     }
 
     public boolean hasSecondFactor(Principal who) {
@@ -121,6 +131,7 @@ public class PersonActions {
         change(
                 who,
                 () -> {
+                    sessions.deleteAll(who.sub());
                     factors.forget(who);
                     return true;
                 },
@@ -148,6 +159,7 @@ public class PersonActions {
             }
         }
         persons.delete(who);
+        sessions.endAll(who.sub());
     }
 
     /** Mails the person if {@code work} returns true. */

@@ -137,8 +137,8 @@ public class ProfileResource {
     @Endpoint(
             id = "changePassword",
             summary = "Change your password",
-            description = "Ends this session at once and the others within 5 minutes, and removes the links to "
-                    + "single sign-on. API tokens stay.")
+            description = "Ends all your sessions, and removes the links to single sign-on. API tokens and credentials "
+                    + "stay: see listOwnSecrets.")
     public RestResponse<Void> changePassword(
             @CookieParam(AuthResource.COOKIE) String session, Body<PasswordChange> body) {
         PasswordChange form = body.read();

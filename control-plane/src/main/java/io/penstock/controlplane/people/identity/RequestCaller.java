@@ -1,27 +1,22 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.platform.web.RequestInfo;
-import io.penstock.controlplane.streams.message.Caller;
 import io.penstock.controlplane.tenants.access.BearerTokens;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
-import io.vertx.ext.web.RoutingContext;
+import io.penstock.controlplane.tenants.transfer.CallerCheck;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /** Looks the token or the session record of the present request up again. */
 @ApplicationScoped
-class RequestCaller implements Caller {
+class RequestCaller implements CallerCheck {
     private final RequestInfo request;
-    private final RoutingContext routing;
     private final BearerTokens tokens;
-    private final Sessions sessions;
+    private final SessionCheck session;
     private final Users users;
 
-    RequestCaller(RequestInfo request, RoutingContext routing, BearerTokens tokens, Sessions sessions, Users users) {
+    RequestCaller(RequestInfo request, BearerTokens tokens, SessionCheck session, Users users) {
         this.request = request;
-        this.routing = routing;
         this.tokens = tokens;
-        this.sessions = sessions;
+        this.session = session;
         this.users = users;
     }
 
@@ -34,10 +29,7 @@ class RequestCaller implements Caller {
                     tokens.authenticate(authorization, new BearerTokens.Origin(request.ip(), request.userAgent())));
             return;
         }
-        String session = routing.get(ServerSideTokens.SESSION_ID);
-        if (session != null && sessions.find(session).isEmpty()) {
-            throw ProblemException.of(ErrorCode.UNAUTHENTICATED, "The session has ended. Sign in again.");
-        }
+        session.require(request.principal().sub());
         users.requireUnblocked(request.principal());
     }
 }

@@ -6,13 +6,16 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Secrets;
 import io.penstock.support.sql.Sql;
 import io.penstock.support.web.Etags;
+import io.quarkus.oidc.common.runtime.OidcCommonUtils;
 import io.quarkus.scheduler.Scheduled;
+import io.vertx.core.json.JsonObject;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -56,12 +59,19 @@ public class Sessions {
         String id = secrets.token(32);
         byte[] hash = hash(id);
         byte[] sealed = seal(hash, tokens);
+        JsonObject claims = OidcCommonUtils.decodeJwtContent(tokens.idToken());
+        // A sign-in by the password grant has no auth_time.
+        long authenticated = claims.getLong("auth_time", 0L);
+        Instant signedIn = Instant.ofEpochSecond(authenticated > 0 ? authenticated : claims.getLong("iat"));
         tenancy.anonymous(() -> sql.update(
-                "insert into login_session (id_hash, tokens, created_at, expires_at) values (?1, ?2, ?3, ?4)",
+                "insert into login_session (id_hash, tokens, created_at, expires_at, sub, signed_in_at)"
+                        + " values (?1, ?2, ?3, ?4, ?5, ?6)",
                 hash,
                 sealed,
                 clock.instant(),
-                clock.instant().plus(absolute)));
+                clock.instant().plus(absolute),
+                claims.getString("sub"),
+                signedIn));
         return id;
     }
 
@@ -69,7 +79,10 @@ public class Sessions {
     void renew(String id, Tokens tokens) {
         byte[] hash = hash(id);
         byte[] sealed = seal(hash, tokens);
-        tenancy.anonymous(() -> sql.update("update login_session set tokens = ?2 where id_hash = ?1", hash, sealed));
+        // A session that 0.6.0 opened gets its `sub` here.
+        String sub = OidcCommonUtils.decodeJwtContent(tokens.idToken()).getString("sub");
+        tenancy.anonymous(() ->
+                sql.update("update login_session set tokens = ?2, sub = ?3 where id_hash = ?1", hash, sealed, sub));
     }
 
     Optional<Tokens> find(String id) {
@@ -80,6 +93,25 @@ public class Sessions {
                         hash,
                         clock.instant()))
                 .map(tokens -> unseal(hash, tokens));
+    }
+
+    /** When the person gave the password, or came back from single sign-on. Empty for a session that has ended. */
+    Optional<Instant> signedInAt(String id) {
+        return tenancy.anonymous(() -> sql.first(
+                "select coalesce(signed_in_at, created_at) from login_session where id_hash = ?1 and expires_at > ?2",
+                row -> Sql.instant(row, 1),
+                hash(id),
+                clock.instant()));
+    }
+
+    /** Ends every session of this user of the identity provider. */
+    void endAll(String sub) {
+        tenancy.anonymous(() -> deleteAll(sub));
+    }
+
+    /** As {@link #endAll}, in the caller's transaction. */
+    int deleteAll(String sub) {
+        return sql.update("delete from login_session where sub = ?1", sub);
     }
 
     void end(String id) {

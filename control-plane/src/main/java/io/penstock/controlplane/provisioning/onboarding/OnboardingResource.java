@@ -10,6 +10,7 @@ import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
@@ -18,6 +19,7 @@ import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.group.GroupRepository;
+import io.penstock.support.sql.Sql;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
@@ -25,7 +27,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import java.time.Clock;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ public class OnboardingResource {
     private final LedgerMirror ledger;
     private final JetStream jetStream;
     private final Commands commands;
-    private final Clock clock;
+    private final Sql sql;
 
     OnboardingResource(
             RequestInfo request,
@@ -60,7 +61,7 @@ public class OnboardingResource {
             LedgerMirror ledger,
             JetStream jetStream,
             Commands commands,
-            Clock clock,
+            Sql sql,
             GroupRepository groups) {
         this.groups = groups;
         this.request = request;
@@ -70,7 +71,7 @@ public class OnboardingResource {
         this.ledger = ledger;
         this.jetStream = jetStream;
         this.commands = commands;
-        this.clock = clock;
+        this.sql = sql;
     }
 
     /** A step and when it was done. */
@@ -95,10 +96,11 @@ public class OnboardingResource {
             OnboardingStep published,
             OnboardingStep streamCreated,
 
-            @Doc("Also true in an account with your own signing key, since the steps follow only issued credentials.")
+            @Doc("Whether you have hidden the list. Also true in an account with your own signing key, since the "
+                    + "steps follow only issued credentials.")
             boolean dismissed) {}
 
-    private record Facts(AccountEntity account, List<IssuanceEntity> issued, boolean signsOwnUsers) {}
+    private record Facts(boolean hidden, List<IssuanceEntity> issued, boolean signsOwnUsers) {}
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
@@ -107,24 +109,32 @@ public class OnboardingResource {
         AccountEntity account = caller.onResource(id, scope -> accounts.get(request.authorize(scope), id));
         ledger.refresh(account.orgId, id);
         Facts facts = caller.onResource(
-                id,
-                scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id), groups.countTenantHeld(id) > 0));
+                id, scope -> new Facts(isHidden(scope, id), issuances.ofAccount(id), groups.countTenantHeld(id) > 0));
         return view(facts, streams(id));
     }
 
     @POST
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/dismiss")
-    @Endpoint(id = "dismissOnboarding", summary = "Hide the checklist")
+    @Endpoint(id = "dismissOnboarding", summary = "Hide the checklist for yourself")
     public Onboarding dismiss(@PathParam("account") String id) {
         commands.commit(id, scope -> {
-            AccountEntity row = accounts.get(scope, id);
-            if (row.onboardingDismissedAt == null) {
-                row.onboardingDismissedAt = clock.instant();
-            }
+            sql.update(
+                    "insert into onboarding_dismissal (account_id, principal_id, org_id) values (?1, ?2, ?3)"
+                            + " on conflict do nothing",
+                    accounts.get(scope, id).id,
+                    scope.principal().userId(),
+                    scope.orgId());
             return Outcome.of(null);
         });
         return get(id);
+    }
+
+    private boolean isHidden(Scope scope, String accountId) {
+        return sql.exists(
+                "select 1 from onboarding_dismissal where account_id = ?1 and principal_id = ?2",
+                accountId,
+                scope.principal().userId());
     }
 
     private List<StreamInfo> streams(String accountId) {
@@ -163,7 +173,7 @@ public class OnboardingResource {
                                 first.userName),
                 new OnboardingStep(published, stored),
                 new OnboardingStep(stream != null, stream),
-                facts.account().onboardingDismissedAt != null || facts.signsOwnUsers());
+                facts.hidden() || facts.signsOwnUsers());
     }
 
     private static Instant earliest(Stream<String> times) {

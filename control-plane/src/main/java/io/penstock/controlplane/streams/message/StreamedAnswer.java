@@ -30,6 +30,7 @@ public final class StreamedAnswer implements AutoCloseable {
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Transfer transfer;
+    private boolean withinPiece;
 
     /** The headers go out with the first piece. Without {@code Content-Length} the body is chunked. */
     public StreamedAnswer(RoutingContext routing, Map<String, String> headers) {
@@ -57,6 +58,7 @@ public final class StreamedAnswer implements AutoCloseable {
                 return false;
             }
             from += length;
+            withinPiece = from < piece.length;
         } while (from < piece.length);
         return true;
     }
@@ -78,6 +80,13 @@ public final class StreamedAnswer implements AutoCloseable {
     public void end(byte[] lastPiece) {
         if (write(lastPiece)) {
             await(response.end());
+        }
+    }
+
+    /** Ends the answer with a short piece that says why it may not go on. After half a piece it can only be cut. */
+    void endRefused(byte[] reason) {
+        if (!withinPiece && !isGone()) {
+            await(response.end(Buffer.buffer(reason)));
         }
     }
 

@@ -14,6 +14,7 @@ import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.vertx.core.http.HttpServerRequest;
@@ -37,10 +38,8 @@ public class Tails {
 
     private static final int DEFAULT_RATE = 50;
     private static final Duration BETWEEN_LINES = Duration.ofMillis(250);
-    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(2);
 
     private final AccountAccess access;
-    private final Caller caller;
     private final Slots slots;
     private final Messaging messaging;
     private final StreamScans scans;
@@ -50,7 +49,6 @@ public class Tails {
 
     Tails(
             AccountAccess access,
-            Caller caller,
             Slots slots,
             Messaging messaging,
             StreamScans scans,
@@ -58,7 +56,6 @@ public class Tails {
             RoutingContext routing,
             ObjectMapper json) {
         this.access = access;
-        this.caller = caller;
         this.slots = slots;
         this.messaging = messaging;
         this.scans = scans;
@@ -137,32 +134,29 @@ public class Tails {
             TailBuffer buffer = new TailBuffer(options.rate(), options.filter(), System::nanoTime);
             try (TailSource source = open.apply(buffer);
                     StreamedAnswer answer = new StreamedAnswer(routing, headers)) {
-                follow(account, options.duration(), source, answer, end -> line(buffer, source, view, end));
+                follow(options.duration(), source, answer, end -> line(buffer, source, view, end));
             }
         });
     }
 
-    private void follow(
-            String account, Duration duration, TailSource source, StreamedAnswer answer, Function<End, byte[]> line) {
+    private void follow(Duration duration, TailSource source, StreamedAnswer answer, Function<End, byte[]> line) {
         long began = System.nanoTime();
-        long checked = began;
+        Transfer transfer = Transfer.of(routing);
         try {
             source.advance();
             while (System.nanoTime() - began < duration.toNanos()) {
                 if (!answer.write(line.apply(null))) {
+                    // This throws the reason if the caller may read no more.
+                    transfer.answered();
                     return;
                 }
                 LockSupport.parkNanos(BETWEEN_LINES.toNanos());
-                if (System.nanoTime() - checked > BETWEEN_CHECKS.toNanos()) {
-                    caller.requireStillValid();
-                    access.require(account, Permission.MESSAGES_READ);
-                    checked = System.nanoTime();
-                }
+                transfer.answered();
                 source.advance();
             }
             answer.end(line.apply(new End("duration_over", "The tail has run for its duration.")));
         } catch (ProblemException ended) {
-            answer.end(line.apply(new End(ended.code().code(), ended.getMessage())));
+            answer.endRefused(line.apply(new End(ended.code().code(), ended.getMessage())));
         }
     }
 

@@ -8,6 +8,8 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** An offer of a role, sent to an address. */
 @Entity
@@ -57,6 +59,18 @@ public class InvitationEntity extends TenantEntity {
 
     void state(InvitationState next) {
         state = next.code();
+    }
+
+    String path() {
+        return "/v1/invitations/" + id;
+    }
+
+    Map<String, Object> auditDetails() {
+        Map<String, Object> out = new LinkedHashMap<>();
+        out.put("email", email);
+        out.put("role", role);
+        out.put("project_id", projectId);
+        return out;
     }
 
     Principal.Kind inviterKind() {

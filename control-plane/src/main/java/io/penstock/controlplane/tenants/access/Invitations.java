@@ -28,9 +28,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
@@ -60,6 +58,7 @@ public class Invitations {
     private final Ids ids;
     private final Clock clock;
     private final Pool pool;
+    private final Senders senders;
 
     Invitations(
             Tenancy tenancy,
@@ -79,7 +78,8 @@ public class Invitations {
             Audit audit,
             Ids ids,
             Clock clock,
-            Pool pool) {
+            Pool pool,
+            Senders senders) {
         this.tenancy = tenancy;
         this.invitations = invitations;
         this.organizations = organizations;
@@ -98,6 +98,7 @@ public class Invitations {
         this.ids = ids;
         this.clock = clock;
         this.pool = pool;
+        this.senders = senders;
     }
 
     /** A row and the mail that is to go out when its transaction has ended. */
@@ -107,6 +108,7 @@ public class Invitations {
         Role role = RoleAssignmentResource.role(form.role());
         String project = project(scope, form.projectId());
         roles.requireMayGive(scope, role, project);
+        senders.require(scope);
         String email = form.email().strip().toLowerCase(Locale.ROOT);
         if (names.memberByEmail(scope, email).isPresent()) {
             throw ProblemException.of(
@@ -135,7 +137,7 @@ public class Invitations {
         invitations.persistAndFlush(row);
         locator.add(row.id, scope.orgId());
         return Outcome.of(new Sent(row, mail(scope, row, token)))
-                .audited("invitation.created", resource(row), details(row));
+                .audited("invitation.created", row.path(), row.auditDetails());
     }
 
     private String project(Scope scope, String id) {
@@ -172,6 +174,8 @@ public class Invitations {
         InvitationEntity row = invitations.locked(scope, id);
         requireOpen(row.state(clock.instant()), true);
         roles.requireMayGive(scope, row.role(), row.projectId);
+        senders.require(scope);
+        requireSender(row);
         Instant now = clock.instant();
         long wait = Duration.between(now, row.lastSentAt.plus(RESEND_GAP)).toSeconds();
         if (wait > 0 || row.sentCount >= MAX_SENT) {
@@ -196,7 +200,7 @@ public class Invitations {
         row.expiresAt = now.plus(LIFE);
         invitations.flush();
         return Outcome.of(new Sent(row, mail(scope, row, token)))
-                .audited("invitation.sent_again", resource(row), details(row));
+                .audited("invitation.sent_again", row.path(), row.auditDetails());
     }
 
     Outcome<InvitationEntity> revoke(InvitationEntity row) {
@@ -207,7 +211,7 @@ public class Invitations {
         requireOpen(state, true);
         row.state(InvitationState.REVOKED);
         invitations.flush();
-        return Outcome.of(row).audited("invitation.revoked", resource(row), details(row));
+        return Outcome.of(row).audited("invitation.revoked", row.path(), row.auditDetails());
     }
 
     public InvitationPreview preview(String token) {
@@ -217,7 +221,6 @@ public class Invitations {
                         organizations.findById(org).name, row.email, row.role, row.inviterName, row.expiresAt));
     }
 
-    /** Checks again what may have changed since the mail: the inviter's rights, the organisation, the invitation itself. */
     public InvitationAccepted accept(Principal who, String token) {
         return bySecret(token, (row, org) -> {
             if (!row.email.equals(who.email().toLowerCase(Locale.ROOT))) {
@@ -226,11 +229,6 @@ public class Invitations {
                         "The invitation is for another address. Sign in with the address that the mail came to.");
             }
             Rights inviter = assignments.rights(org, row.inviterId);
-            if (!RoleAssignments.mayGive(inviter, row.role(), row.projectId)) {
-                throw ProblemException.of(
-                        ErrorCode.STATE_CONFLICT,
-                        "Who invited you can no longer give this role. Ask for a new invitation.");
-            }
             Scope scope = new Scope(org, null, who, Rights.NONE);
             members.add(scope, who);
             if (!roles.has(org, who.userId(), row.role(), row.projectId)) {
@@ -245,7 +243,7 @@ public class Invitations {
             row.acceptedAt = clock.instant();
             row.acceptedBy = who.userId();
             invitations.flush();
-            audit.success(scope, "member.joined", "/v1/orgs/" + org + "/members/" + who.userId(), details(row));
+            audit.success(scope, "member.joined", "/v1/orgs/" + org + "/members/" + who.userId(), row.auditDetails());
             return new InvitationAccepted(org, organizations.findById(org).name, row.role);
         });
     }
@@ -255,21 +253,36 @@ public class Invitations {
         return new Principal(row.inviterKind(), row.inviterId, "", null, row.inviterName, null);
     }
 
-    /** With the row locked, so that of accepting twice, or accepting and revoking, one comes first. */
+    /**
+     * Checks again what may have changed since the mail: the invitation, the organisation and the sender. The row is
+     * locked, so that of accepting twice, or accepting and revoking, one comes first.
+     */
     private <T> T bySecret(String token, BiFunction<InvitationEntity, String, T> work) {
         String hash = TokenFormat.hash(token);
         return tenancy.bySecret(hash, () -> invitations.organizationOf(hash), org -> {
                     // The seat of an invitation that is about to expire must not be given away while it is accepted.
                     pool.lock(org);
+                    // A removal must not miss a role that is given meanwhile.
+                    roles.lock(org);
                     InvitationEntity row = invitations.lockedBySecret(hash).orElseThrow(ProblemException::notFound);
                     requireOpen(row.state(clock.instant()), false);
                     if (!"active".equals(organizations.findById(org).state)
                             || pool.standing(org).suspended()) {
                         throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The organisation is not active.");
                     }
+                    requireSender(row);
                     return work.apply(row, org);
                 })
                 .orElseThrow(ProblemException::notFound);
+    }
+
+    private void requireSender(InvitationEntity row) {
+        if (senders.isStopped(row)
+                || !RoleAssignments.mayGive(assignments.rights(row.orgId, row.inviterId), row.role(), row.projectId)) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Whoever sent this invitation can no longer give its role. Another member must make a new one.");
+        }
     }
 
     private static void requireOpen(InvitationState state, boolean evenExpired) {
@@ -291,17 +304,5 @@ public class Invitations {
         String inviter = row.inviterName;
         String role = row.role;
         return () -> background.run("mail", () -> mails.invite(to, organization, inviter, role, token));
-    }
-
-    private static String resource(InvitationEntity row) {
-        return "/v1/invitations/" + row.id;
-    }
-
-    private static Map<String, Object> details(InvitationEntity row) {
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("email", row.email);
-        out.put("role", row.role);
-        out.put("project_id", row.projectId);
-        return out;
     }
 }

@@ -85,8 +85,9 @@ public class Members {
                 clock.instant());
     }
 
-    /** Ends membership, roles and personal tokens. Who removes somebody else must have every right that goes. */
+    /** Ends membership, roles, personal tokens and open invitations. Who removes somebody else must have every right that goes. */
     void remove(Scope scope, String userId) {
+        roles.lock(scope.orgId());
         List<RoleAssignmentEntity> held = assignments.of(scope.orgId(), userId);
         if (!userId.equals(scope.principal().userId())) {
             held.forEach(row -> roles.requireMayGive(scope, row.role(), row.projectId));
@@ -101,7 +102,7 @@ public class Members {
 
     private void remove(Scope scope, String userId, boolean ownerNeeded) {
         tokens.revokeAll(scope, userId);
-        roles.takeAll(scope, assignments.of(scope.orgId(), userId), ownerNeeded);
+        roles.takeAll(scope, userId, ownerNeeded);
         sql.update("delete from membership where org_id = ?1 and user_id = ?2", scope.orgId(), userId);
     }
 

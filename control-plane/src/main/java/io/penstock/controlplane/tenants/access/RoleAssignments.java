@@ -31,6 +31,7 @@ public class RoleAssignments {
     private final PrincipalNames names;
     private final Ids ids;
     private final Clock clock;
+    private final StaleInvitations invitations;
 
     RoleAssignments(
             RoleAssignmentRepository rows,
@@ -39,7 +40,8 @@ public class RoleAssignments {
             Audit audit,
             PrincipalNames names,
             Ids ids,
-            Clock clock) {
+            Clock clock,
+            StaleInvitations invitations) {
         this.rows = rows;
         this.sql = sql;
         this.locator = locator;
@@ -47,6 +49,7 @@ public class RoleAssignments {
         this.names = names;
         this.ids = ids;
         this.clock = clock;
+        this.invitations = invitations;
     }
 
     /** Refuses with 403 unless the caller may give, or take, this role there. */
@@ -93,16 +96,18 @@ public class RoleAssignments {
 
     /** Takes one away, if the caller may, and if an owner is left. */
     public void take(Scope scope, RoleAssignmentEntity row) {
-        lock(scope);
+        lock(scope.orgId());
         requireMayGive(scope, row.role(), row.projectId);
         remove(scope, row);
         requireOwner(scope);
+        afterLoss(scope, row.principalId, List.of(row));
     }
 
     /** Takes all away, for somebody who leaves or is deleted. */
-    void takeAll(Scope scope, List<RoleAssignmentEntity> all, boolean ownerNeeded) {
-        lock(scope);
-        all.forEach(row -> remove(scope, row));
+    void takeAll(Scope scope, String principalId, boolean ownerNeeded) {
+        lock(scope.orgId());
+        rows.of(scope.orgId(), principalId).forEach(row -> remove(scope, row));
+        invitations.revoke(scope, principalId, Rights.NONE);
         if (ownerNeeded) {
             requireOwner(scope);
         }
@@ -110,7 +115,7 @@ public class RoleAssignments {
 
     /** Replaces the roles in the whole organisation by one. */
     public void replace(Scope scope, String userId, Role role) {
-        lock(scope);
+        lock(scope.orgId());
         List<RoleAssignmentEntity> before = rows.of(scope.orgId(), userId).stream()
                 .filter(row -> row.projectId == null)
                 .toList();
@@ -128,6 +133,16 @@ public class RoleAssignments {
             give(scope, Principal.Kind.USER, userId, role, null);
         }
         requireOwner(scope);
+        afterLoss(scope, userId, before);
+    }
+
+    /** A role that was replaced by a stronger one is no loss. */
+    private void afterLoss(Scope scope, String principalId, List<RoleAssignmentEntity> former) {
+        Rights left = rows.rights(scope.orgId(), principalId);
+        if (!former.stream()
+                .allMatch(row -> left.in(row.projectId).containsAll(row.role().permissions()))) {
+            invitations.revoke(scope, principalId, left);
+        }
     }
 
     private void remove(Scope scope, RoleAssignmentEntity row) {
@@ -138,8 +153,8 @@ public class RoleAssignments {
     }
 
     /** Two who would each take the other's ownership away wait here; `no key`, since every audit event refers to the row. */
-    private void lock(Scope scope) {
-        sql.execute("select id from organization where id = ?1 for no key update", scope.orgId());
+    void lock(String orgId) {
+        sql.execute("select id from organization where id = ?1 for no key update", orgId);
     }
 
     private void requireOwner(Scope scope) {

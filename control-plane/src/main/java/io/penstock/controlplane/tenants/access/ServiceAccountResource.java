@@ -55,7 +55,6 @@ public class ServiceAccountResource {
     private final ServiceAccountRepository rows;
     private final ProjectRepository projects;
     private final ApiTokenRepository tokens;
-    private final RoleAssignmentRepository assignments;
     private final RoleAssignments roles;
     private final Locator locator;
     private final Paging paging;
@@ -68,7 +67,6 @@ public class ServiceAccountResource {
             ServiceAccountRepository rows,
             ProjectRepository projects,
             ApiTokenRepository tokens,
-            RoleAssignmentRepository assignments,
             RoleAssignments roles,
             Locator locator,
             Paging paging,
@@ -79,7 +77,6 @@ public class ServiceAccountResource {
         this.rows = rows;
         this.projects = projects;
         this.tokens = tokens;
-        this.assignments = assignments;
         this.roles = roles;
         this.locator = locator;
         this.paging = paging;
@@ -237,8 +234,7 @@ public class ServiceAccountResource {
         return commands.inTransaction(id, scope -> {
                     ServiceAccountEntity row = rows.get(scope, id);
                     Etags.check(ifMatch, Etags.ofVersion(row.version));
-                    List<RoleAssignmentEntity> held = assignments.of(scope.orgId(), id);
-                    roles.takeAll(scope, held, true);
+                    roles.takeAll(scope, id, true);
                     for (ApiTokenEntity token : tokens.list("ownerId", id)) {
                         tokens.delete(token);
                         locator.remove(token.id);

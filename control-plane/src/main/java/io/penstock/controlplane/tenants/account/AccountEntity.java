@@ -86,7 +86,6 @@ public class AccountEntity extends TenantEntity {
     public String syncState;
     public String syncError;
     public Instant syncSince;
-    public Instant onboardingDismissedAt;
 
     @Version
     public long version;

@@ -82,6 +82,13 @@ public class Owners {
                         "You cannot start an organisation while one that you own or owned has an overdue invoice. Pay it first.");
     }
 
+    /** Whether staff have suspended an organisation that this address owns, or owned when they did. */
+    public boolean isBarredByStaff(String email) {
+        String mailbox = mailbox(email);
+        tenancy.present(mailbox);
+        return sql.exists("select 1 from barred_owner where mailbox = ?1 and by_staff", mailbox);
+    }
+
     /** Bars the present owners until the standing allows growth again, even if they leave meanwhile. */
     void bar(Scope scope, Standing standing) {
         if (!standing.refusesGrowth()) {

@@ -23,11 +23,12 @@ public final class Transfer {
     /** A call that would wait longer before it starts is refused. */
     private static final Duration LONGEST_ADMISSION = Duration.ofSeconds(5);
 
-    /** A long transfer follows a changed rate or a suspension after this time. */
+    /** A long transfer follows a changed rate, a suspension or the end of its caller's access after this time. */
     private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(2);
 
     private final RoutingContext routing;
     private final TransferMeter meter;
+    private final CallerCheck caller;
     private final Supplier<TransferTerms> current;
     private final boolean upload;
     private final AtomicLong answerBytes = new AtomicLong();
@@ -38,9 +39,15 @@ public final class Transfer {
     private long checkedNanos = System.nanoTime();
     private long pausedNanos;
 
-    Transfer(RoutingContext routing, TransferMeter meter, Supplier<TransferTerms> current, boolean upload) {
+    Transfer(
+            RoutingContext routing,
+            TransferMeter meter,
+            CallerCheck caller,
+            Supplier<TransferTerms> current,
+            boolean upload) {
         this.routing = routing;
         this.meter = meter;
+        this.caller = caller;
         this.current = current;
         this.upload = upload;
         this.terms = current.get();
@@ -155,6 +162,7 @@ public final class Transfer {
     private void check() {
         requireSlot();
         if (System.nanoTime() - checkedNanos >= BETWEEN_CHECKS.toNanos()) {
+            caller.requireStillValid();
             terms = current.get();
             checkedNanos = System.nanoTime();
         }

@@ -16,12 +16,14 @@ public class TransferGate {
     private final AccountAccess access;
     private final Pool pool;
     private final TransferMeter meter;
+    private final CallerCheck caller;
 
-    TransferGate(RequestInfo request, AccountAccess access, Pool pool, TransferMeter meter) {
+    TransferGate(RequestInfo request, AccountAccess access, Pool pool, TransferMeter meter, CallerCheck caller) {
         this.request = request;
         this.access = access;
         this.pool = pool;
         this.meter = meter;
+        this.caller = caller;
     }
 
     /** Deleting a key or a schedule needs {@code messages:write} too, but moves no payload. */
@@ -42,6 +44,7 @@ public class TransferGate {
         Transfer transfer = new Transfer(
                 routing,
                 meter,
+                caller,
                 () -> access.require(
                         account,
                         permission,

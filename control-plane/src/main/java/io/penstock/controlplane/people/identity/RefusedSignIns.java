@@ -10,14 +10,14 @@ import java.util.Optional;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 
 /**
- * Signs a blocked person out again and shows a page that says why. The gate would answer the browser with JSON, and
- * refuse the sign-out too.
+ * Answers a sign-in whose session the gate would refuse with JSON. A blocked person is signed out again and sees a page
+ * that says why. A browser whose session has just ended repeats the request without its cookie.
  */
-public class BlockedSignIns {
+public class RefusedSignIns {
     private final Identities identities;
     private final ProviderLogout provider;
 
-    BlockedSignIns(Identities identities, ProviderLogout provider) {
+    RefusedSignIns(Identities identities, ProviderLogout provider) {
         this.identities = identities;
         this.provider = provider;
     }
@@ -31,12 +31,20 @@ public class BlockedSignIns {
             identities.current();
             return Optional.empty();
         } catch (ProblemException refused) {
+            if (SessionCheck.isRefusal(refused)) {
+                String query = context.getUriInfo().getRequestUri().getRawQuery();
+                return leadTo(query == null ? "/auth/login" : "/auth/login?" + query);
+            }
             if (!Blocks.isRefusal(refused)) {
                 throw refused;
             }
         }
         identities.refreshToken().ifPresent(provider::end);
-        return Optional.of(Response.seeOther(URI.create("/signed-out?reason=blocked"))
+        return leadTo("/signed-out?reason=blocked");
+    }
+
+    private static Optional<Response> leadTo(String path) {
+        return Optional.of(Response.seeOther(URI.create(path))
                 .cookie(AuthResource.noCookie())
                 .build());
     }
