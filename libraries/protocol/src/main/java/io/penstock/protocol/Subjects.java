@@ -91,7 +91,7 @@ public final class Subjects {
         return count;
     }
 
-    /** Whether {@code subject}, taken literally, matches {@code pattern}. */
+    /** Whether {@code subject}, taken literally, matches {@code pattern}. The subject's length bounds the work. */
     public static boolean matches(String pattern, String subject) {
         int p = 0;
         int s = 0;
@@ -101,28 +101,19 @@ public final class Subjects {
             if (s > subjectLength) {
                 return false;
             }
-            int patternEnd = tokenEnd(pattern, p);
-            if (patternEnd - p == 1) {
-                char only = pattern.charAt(p);
-                if (only == '>' && patternEnd == patternLength) {
-                    return s < subjectLength;
-                }
-                if (only == '*') {
-                    int end = tokenEnd(subject, s);
-                    if (end == s) {
-                        return false;
-                    }
-                    s = end + 1;
-                    p = patternEnd + 1;
-                    continue;
-                }
-            }
             int subjectEnd = tokenEnd(subject, s);
-            int tokenLength = patternEnd - p;
-            if (subjectEnd - s != tokenLength || !pattern.regionMatches(p, subject, s, tokenLength)) {
+            int tokenLength = subjectEnd - s;
+            char first = pattern.charAt(p);
+            if (first == '>' && p + 1 == patternLength) {
+                return s < subjectLength;
+            }
+            boolean any = first == '*' && endsToken(pattern, p + 1);
+            if (any
+                    ? tokenLength == 0
+                    : !pattern.regionMatches(p, subject, s, tokenLength) || !endsToken(pattern, p + tokenLength)) {
                 return false;
             }
-            p = patternEnd + 1;
+            p += any ? 2 : tokenLength + 1;
             s = subjectEnd + 1;
         }
         return s == subjectLength + 1;
@@ -174,11 +165,15 @@ public final class Subjects {
         return i > subset.length() && j > pattern.length();
     }
 
+    private static boolean endsToken(String subject, int at) {
+        return at == subject.length() || subject.charAt(at) == '.';
+    }
+
     private static boolean isToken(String subject, int start, int end, char token) {
         return end - start == 1 && subject.charAt(start) == token;
     }
 
-    private static int tokenEnd(String subject, int start) {
+    static int tokenEnd(String subject, int start) {
         int end = subject.indexOf('.', start);
         return end < 0 ? subject.length() : end;
     }

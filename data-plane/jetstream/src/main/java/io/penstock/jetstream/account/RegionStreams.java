@@ -6,7 +6,11 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.math.BigInteger;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** An account's streams in one other region, with running totals for its limits. Not thread-safe. */
 final class RegionStreams {
@@ -50,10 +54,16 @@ final class RegionStreams {
         return byName.get(name);
     }
 
-    /** A stream other than {@code without} with a subject that overlaps with this one, or null. */
-    StreamConfig overlapping(String subject, String without) {
-        String name = subjects.overlapping(subject, without);
+    /** The stream that takes this literal subject, or null. */
+    StreamConfig taking(String subject) {
+        String name = subjects.overlapping(subject, "");
         return name == null ? null : byName.get(name);
+    }
+
+    /** See {@link SubjectTree#anyOverlapping}. */
+    boolean anyOverlapping(List<String> asked, boolean bounded, Predicate<StreamConfig> test) {
+        Set<String> tested = new HashSet<>();
+        return subjects.anyOverlapping(asked, bounded, name -> tested.add(name) && test.test(byName.get(name)));
     }
 
     void report(Map<Integer, Resources.Usage> byTier) {

@@ -4,14 +4,13 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.config.Supersession;
 import io.penstock.jetstream.state.source.Failover;
-import io.penstock.protocol.Subjects;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -196,7 +195,7 @@ public final class RemoteStreams {
     /** The stream that takes this literal subject, or null. */
     public synchronized StreamConfig taking(String subject) {
         return regions.values().stream()
-                .map(streams -> streams.overlapping(subject, ""))
+                .map(streams -> streams.taking(subject))
                 .filter(Objects::nonNull)
                 .min(Promotion.WINNER_FIRST)
                 .orElse(null);
@@ -211,15 +210,13 @@ public final class RemoteStreams {
         return regions.containsKey(region) ? regions.get(region).usage(tier) : Resources.Usage.NONE;
     }
 
-    /** Whether one of a local stream's subjects overlaps with a stream that it does not supersede. */
-    public synchronized boolean overlaps(StreamConfig local, String subject) {
-        return regions.values().stream().anyMatch(streams -> rival(streams, local, subject) != null);
+    /** Whether one of these subjects of a local stream overlaps with a stream that it does not supersede. */
+    public synchronized boolean overlaps(StreamConfig local, List<String> subjects, boolean bounded) {
+        return regions.values().stream().anyMatch(streams -> streams.anyOverlapping(subjects, bounded, other -> isRival(local, other)));
     }
 
-    private static StreamConfig rival(RegionStreams streams, StreamConfig local, String subject) {
-        StreamConfig other = streams.overlapping(subject, "");
-        boolean yields = other != null && Promotion.of(local).supersedes(Promotion.of(other));
-        return yields ? streams.overlapping(subject, other.name()) : other;
+    private static boolean isRival(StreamConfig local, StreamConfig other) {
+        return !Promotion.of(local).supersedes(Promotion.of(other));
     }
 
     // --- streams of this region -----------------------------------------------------------------------------------
@@ -249,12 +246,12 @@ public final class RemoteStreams {
             if (streams.get(local.name()) != null) {
                 conflicts.add(new Standing.Conflict(region, local.name(), Standing.Kind.NAME));
             }
-            for (String subject : kept) {
-                StreamConfig other = rival(streams, local, subject);
-                if (other != null && !other.name().equals(local.name()) && !Promotion.outranks(local, other)) {
+            var _ = streams.anyOverlapping(kept, false, other -> {
+                if (isRival(local, other) && !other.name().equals(local.name()) && !Promotion.outranks(local, other)) {
                     conflicts.add(new Standing.Conflict(region, other.name(), Standing.Kind.SUBJECTS));
                 }
-            }
+                return false;
+            });
         });
         return new Standing(
                 kept,
@@ -275,10 +272,8 @@ public final class RemoteStreams {
         if (Standing.takesName(successor, local)) {
             return List.of();
         }
-        Set<String> same = new HashSet<>(successor.config().subjects());
-        return local.subjects().stream()
-                .filter(own -> !same.contains(own) && same.stream().noneMatch(taken -> Subjects.isSubset(own, taken)))
-                .toList();
+        PatternSet taken = new PatternSet(successor.config().subjects());
+        return local.subjects().stream().filter(own -> !taken.covers(own)).toList();
     }
 
     /** As {@link #standing}, for the stream's leader: a change is logged, and counts in {@link #conflicts}. */

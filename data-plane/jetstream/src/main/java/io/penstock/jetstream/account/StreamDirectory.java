@@ -112,6 +112,11 @@ public final class StreamDirectory {
         return subjects.overlapping(subject, without);
     }
 
+    /** See {@link SubjectTree#overlapsAdded}. */
+    public synchronized boolean overlapsAdded(StreamConfig config) {
+        return subjects.overlapsAdded(config.subjects(), config.name());
+    }
+
     /** The loop that leads the stream or else answers its reads, or {@link #NOWHERE}. */
     public int loopOf(String name) {
         Entry entry = led.get(name);

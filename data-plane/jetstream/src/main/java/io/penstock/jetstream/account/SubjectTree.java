@@ -1,10 +1,14 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The subjects of an account's streams by their tokens: finds an overlap without looking at each. Not thread-safe. */
 public final class SubjectTree {
@@ -27,6 +31,9 @@ public final class SubjectTree {
             return next == null && owners == null;
         }
     }
+
+    /** Bounds the comparison of a request's subjects, which takes one turn of a loop. */
+    private static final long MAX_STEPS = 500_000;
 
     private final Level root = new Level();
 
@@ -65,14 +72,106 @@ public final class SubjectTree {
         }
     }
 
-    /** Whether a stream other than {@code without} has a subject that some subject matches together with this one. */
-    public boolean overlaps(String subject, String without) {
-        return overlapping(subject, without) != null;
-    }
-
-    /** The name of such a stream, or null. */
+    /** A stream other than {@code without} that has a subject that overlaps with this one, or null. */
     public String overlapping(String subject, String without) {
         return overlapping(root, tokens(subject), 0, without);
+    }
+
+    /**
+     * Whether another stream has a subject that overlaps with one that a request adds to this stream.
+     *
+     * @throws JsException if the comparison takes too many steps
+     */
+    public boolean overlapsAdded(List<String> subjects, String stream) {
+        List<String> added = subjects.stream().filter(subject -> !holds(subject, stream)).toList();
+        return anyOverlapping(added, true, name -> !name.equals(stream));
+    }
+
+    private boolean holds(String subject, String stream) {
+        Level level = root;
+        for (String token : tokens(subject)) {
+            level = level == null ? null : level.after(token);
+        }
+        return level != null && level.owners != null && level.owners.size() == 1 && level.owners.contains(stream);
+    }
+
+    /**
+     * Whether a stream that overlaps with one of these subjects passes the test. A stream may be tested several times.
+     *
+     * @param bounded whether to throw a {@link JsException} after too many steps
+     */
+    public boolean anyOverlapping(List<String> subjects, boolean bounded, Predicate<String> test) {
+        if (root.isEmpty()) {
+            return false;
+        }
+        SubjectTree asked = new SubjectTree();
+        subjects.forEach(subject -> asked.add(subject, ""));
+        return new Comparison(bounded ? MAX_STEPS : Long.MAX_VALUE, test).overlap(asked.root, root);
+    }
+
+    /** Walks two trees together, so that subjects with the same wildcard share the visits of what it covers. */
+    private static final class Comparison {
+        private final Predicate<String> test;
+        private long left;
+
+        Comparison(long steps, Predicate<String> test) {
+            this.left = steps;
+            this.test = test;
+        }
+
+        boolean overlap(Level asked, Level held) {
+            step();
+            if (asked == null || held == null) {
+                return false;
+            }
+            if (asked.owners != null && passes(held)) {
+                return true;
+            }
+            if (asked.next == null || held.next == null) {
+                return false;
+            }
+            if (asked.after(REST) != null) {
+                return anyChild(held, this::anywhere);
+            }
+            Level askedAny = asked.after(ANY);
+            Level heldAny = held.after(ANY);
+            if (passes(held.after(REST))
+                    || (askedAny != null && anyChild(held, child -> overlap(askedAny, child)))
+                    || (heldAny != null && anyChild(asked, child -> child != askedAny && overlap(child, heldAny)))) {
+                return true;
+            }
+            for (String token : (asked.next.size() < held.next.size() ? asked : held).next.keySet()) {
+                if (!token.equals(ANY) && overlap(asked.after(token), held.after(token))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private boolean anywhere(Level held) {
+            step();
+            return passes(held) || (held.next != null && anyChild(held, this::anywhere));
+        }
+
+        private static boolean anyChild(Level level, Predicate<Level> search) {
+            for (Level child : level.next.values()) {
+                if (search.test(child)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private boolean passes(Level held) {
+            return held != null && held.owners != null && held.owners.stream().anyMatch(test);
+        }
+
+        private void step() {
+            if (--left < 0) {
+                throw JsError.STREAM_INVALID_CONFIG.raise("too many comparisons with the subjects of the account's other"
+                        + " streams, maximum allowed is " + MAX_STEPS + ": use fewer wildcards or a common first token");
+            }
+        }
     }
 
     private static String overlapping(Level level, String[] tokens, int at, String without) {

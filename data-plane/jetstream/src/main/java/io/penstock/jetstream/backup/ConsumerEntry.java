@@ -153,7 +153,7 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
     }
 
     static ConsumerConfig config(String name, JsonNode node) throws ArchiveException, InvalidJsonException {
-        ConsumerConfig config = JetStreamJson.read(JetStreamJson.write(node), ConsumerConfig.class, false);
+        ConsumerConfig config = JetStreamJson.readBackup(JetStreamJson.write(node), ConsumerConfig.class, false);
         boolean same = (config.name().isEmpty() || config.name().equals(name))
                 && (config.durableName().isEmpty() || config.durableName().equals(name));
         if (!same) {

@@ -6,6 +6,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -59,9 +60,11 @@ public final class ConsumerConfigRules {
     /**
      * The configuration as it will be stored.
      *
+     * @param stored the consumer's present configuration, or null
      * @throws JsException when it breaks a rule
      */
-    public ConsumerConfig check(ConsumerConfig given) {
+    public ConsumerConfig check(ConsumerConfig given, ConsumerConfig stored, ListRules lists) {
+        lists.check(given, stored);
         ConsumerConfig config = defaults(given);
         names(config);
         replicas(config);
@@ -76,7 +79,7 @@ public final class ConsumerConfigRules {
         }
         ackPending(config);
         direct(config);
-        filters(config);
+        filters(config, stored);
         start(config);
         rest(config);
         Map<String, String> metadata = StreamConfigRules.withoutOurs(config.metadata());
@@ -323,7 +326,7 @@ public final class ConsumerConfigRules {
         }
     }
 
-    private static void filters(ConsumerConfig c) {
+    private static void filters(ConsumerConfig c, ConsumerConfig stored) {
         if (!c.filterSubject().isEmpty() && !c.filterSubjects().isEmpty()) {
             throw JsError.CONSUMER_DUPLICATE_FILTER_SUBJECTS.raise();
         }
@@ -333,6 +336,9 @@ public final class ConsumerConfigRules {
         if (c.filterSubjects().contains("")) {
             throw JsError.CONSUMER_EMPTY_FILTER.raise();
         }
+        if (stored != null && stored.filterSubjects().equals(c.filterSubjects())) {
+            return;
+        }
         List<String> filters =
                 c.filterSubjects().stream().map(Subjects::fromUtf8).toList();
         for (String filter : filters) {
@@ -340,12 +346,8 @@ public final class ConsumerConfigRules {
                 throw JsError.STREAM_INVALID_CONFIG.raise("invalid subject");
             }
         }
-        for (int i = 0; i < filters.size(); i++) {
-            for (int j = 0; j < filters.size(); j++) {
-                if (i != j && Subjects.isSubset(filters.get(i), filters.get(j))) {
-                    throw JsError.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.raise();
-                }
-            }
+        if (new PatternSet(filters).hasSubset()) {
+            throw JsError.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.raise();
         }
     }
 

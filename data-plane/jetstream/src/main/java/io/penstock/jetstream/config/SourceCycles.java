@@ -22,6 +22,11 @@ final class SourceCycles {
     /** Bounds the walk. A cycle beyond it is not found. */
     private static final int MAX_STEPS = 20_000;
 
+    /** So many sources or subjects are passed over in the time of a step. */
+    private static final int CHEAP_PER_STEP = 16;
+
+    private static final int CHARS_PER_STEP = 128;
+
     /** Messages on {@code subjects} in a stream reach the start, after passing it {@code laps} times. */
     private record Step(String stream, String subjects, int laps) {}
 
@@ -36,9 +41,13 @@ final class SourceCycles {
         for (int left = MAX_STEPS; left > 0 && !open.isEmpty(); left--) {
             Step step = open.remove();
             StreamConfig stream = names.contains(step.stream) ? start : streams.apply(step.stream);
+            left -= stream == null ? 0 : stream.sources().size() / CHEAP_PER_STEP;
             for (StreamSource source : localOrigins(stream)) {
-                left -= 1 + source.subjectTransforms().size();
                 boolean closes = names.contains(source.name());
+                left -= steps(source) + (closes ? stream.subjects().size() / CHEAP_PER_STEP : 0);
+                if (left < -MAX_STEPS) {
+                    return false;
+                }
                 if (closes && takesOwnSubjects(stream, source)) {
                     return true;
                 }
@@ -55,6 +64,14 @@ final class SourceCycles {
             }
         }
         return false;
+    }
+
+    private static int steps(StreamSource source) {
+        return 1
+                + source.filterSubject().length() / CHARS_PER_STEP
+                + source.subjectTransforms().stream()
+                        .mapToInt(one -> 1 + (one.src().length() + one.dest().length()) / CHARS_PER_STEP)
+                        .sum();
     }
 
     private static List<StreamSource> localOrigins(StreamConfig stream) {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ExternalStream;
@@ -18,12 +19,14 @@ import io.penstock.protocol.jetstream.StreamSource;
 import io.penstock.protocol.jetstream.SubjectTransformConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** What a stream's mirror or sources must obey, in the order in which nats-server checks it. */
 final class SourceRules {
@@ -48,16 +51,16 @@ final class SourceRules {
             JsError.SOURCE_OVERLAPPING_SUBJECT_FILTERS,
             JsError.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG);
 
-    /** Every pair of a source's transforms is compared, and every message is held against them. */
-    private static final int MAX_TRANSFORMS = 256;
+    /** Pairs of a deliver prefix and a subject of a local origin. */
+    private static final int MAX_PREFIX_COMPARISONS = 100_000;
 
     private static final int MAX_TRANSFORMS_OF_STREAM = 4_096;
 
     private final StreamConfig config;
     private final Function<String, StreamConfig> streams;
 
-    /** The subjects of local origins that could overlap with a prefixed copy of themselves. */
-    private final Set<String> originSubjects = new TreeSet<>();
+    /** The local origins by name. */
+    private final Map<String, StreamConfig> origins = new HashMap<>();
 
     private final List<ExternalStream> externals = new ArrayList<>();
 
@@ -104,7 +107,7 @@ final class SourceRules {
         if (config.subjectDeleteMarkerTtl() > 0) {
             throw JsError.STREAM_INVALID_CONFIG.raise("subject delete markers forbidden on mirrors");
         }
-        transforms(mirror, MIRROR, Subjects::overlap);
+        transforms(mirror, MIRROR, filters -> filters.firstOverlap() != null);
         // The name becomes a token of the requests, so it is checked for an external origin too.
         refuseIf(!StreamConfigRules.isName(mirror.name()), JsError.MIRROR_INVALID_STREAM_NAME);
         if (StreamRole.of(config).isStandby()) {
@@ -157,7 +160,7 @@ final class SourceRules {
             String key = Source.keyOf(source);
             refuseIf(!keys.add(key), JsError.SOURCE_DUPLICATE_DETECTED);
             refuseIf(hasTwoFilters(source), SOURCE.twoFilters);
-            transforms(source, SOURCE, Subjects::isSubset);
+            transforms(source, SOURCE, PatternSet::hasSubset);
             consumer(source, SOURCE);
             refuseIf(
                     source.consumer() != null && !consumers.add(key.substring(0, key.indexOf(' '))),
@@ -187,11 +190,7 @@ final class SourceRules {
         return Subjects.isValidLiteral(Subjects.fromUtf8(subject));
     }
 
-    private static void transforms(StreamSource source, Errors errors, BiPredicate<String, String> collide) {
-        if (source.subjectTransforms().size() > MAX_TRANSFORMS) {
-            throw JsError.STREAM_INVALID_CONFIG.raise(
-                    "too many subject transforms, maximum allowed is " + MAX_TRANSFORMS);
-        }
+    private static void transforms(StreamSource source, Errors errors, Predicate<PatternSet> collide) {
         filter(source.filterSubject(), errors);
         List<String> filters = new ArrayList<>();
         for (SubjectTransformConfig transform : source.subjectTransforms()) {
@@ -204,11 +203,7 @@ final class SourceRules {
                 throw errors.transform.raise(e.getMessage());
             }
         }
-        for (int i = 0; i < filters.size(); i++) {
-            for (int k = 0; k < filters.size(); k++) {
-                refuseIf(i != k && collide.test(filters.get(i), filters.get(k)), errors.overlap);
-            }
-        }
+        refuseIf(collide.test(new PatternSet(filters)), errors.overlap);
     }
 
     private static String filter(String given, Errors errors) {
@@ -227,18 +222,33 @@ final class SourceRules {
         }
         StreamConfig origin = streams.apply(source.name());
         if (origin != null) {
-            origin.subjects().stream().filter(Subjects::endsInFullWildcard).forEach(originSubjects::add);
+            origins.put(source.name(), origin);
             refuseIf(config.maxMsgSize() > 0 && config.maxMsgSize() < origin.maxMsgSize(), errors.size);
         }
         return origin;
     }
 
+    /** The subjects of local origins that could overlap with a prefixed copy of themselves. */
+    private Set<String> originSubjects(int prefixes) {
+        long subjects = origins.values().stream().mapToLong(origin -> origin.subjects().size()).sum();
+        Set<String> found = new TreeSet<>();
+        if (subjects <= MAX_PREFIX_COMPARISONS) {
+            origins.values().forEach(origin -> origin.subjects().stream().filter(Subjects::endsInFullWildcard).forEach(found::add));
+        }
+        if (Math.max(subjects, (long) prefixes * found.size()) > MAX_PREFIX_COMPARISONS) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("too many pairs of a deliver prefix and a subject of a local origin, maximum allowed is " + MAX_PREFIX_COMPARISONS);
+        }
+        return found;
+    }
+
     private void prefixes() {
-        for (String deliver : externals.stream()
+        List<String> delivers = externals.stream()
                 .map(ExternalStream::deliver)
                 .filter(p -> !p.isEmpty())
                 .distinct()
-                .toList()) {
+                .toList();
+        Set<String> originSubjects = delivers.isEmpty() ? Set.of() : originSubjects(delivers.size());
+        for (String deliver : delivers) {
             if (!isLiteral(deliver)) {
                 throw JsError.STREAM_INVALID_EXTERNAL_DELIVERY_SUBJ.raise(deliver);
             }

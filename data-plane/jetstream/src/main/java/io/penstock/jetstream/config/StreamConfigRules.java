@@ -4,6 +4,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.DiscardPolicy;
@@ -81,7 +82,13 @@ public final class StreamConfigRules {
      * @throws JsException when it breaks a rule
      */
     public StreamConfig check(StreamConfig given) {
+        return check(given, null, ListRules.REQUEST);
+    }
+
+    /** @param stored a configuration whose lists pass as they are, or null */
+    public StreamConfig check(StreamConfig given, StreamConfig stored, ListRules lists) {
         checkTexts(given);
+        lists.check(given, stored);
 
         StreamConfig.Builder b = given.toBuilder();
         replicas(given, b);
@@ -108,7 +115,7 @@ public final class StreamConfigRules {
         schedules(given, b);
         persistMode(given, b);
         StreamConfig config = SourceRules.check(b.build(), streams, pedantic);
-        config = subjects(config);
+        config = subjects(config, stored);
         if (!MqttStreams.RETAINED.equals(config.name()) && !MqttStreams.DEAD_LETTERS.equals(config.name())) {
             sizes(config);
         }
@@ -306,21 +313,21 @@ public final class StreamConfigRules {
         }
     }
 
-    private static StreamConfig subjects(StreamConfig c) {
+    private static StreamConfig subjects(StreamConfig c, StreamConfig stored) {
         if (c.subjects().isEmpty() && !copies(c) && !MqttStreams.isMqtt(c.name())) {
             return c.toBuilder().subjects(List.of(c.name())).build();
         }
-        for (int i = 0; i < c.subjects().size(); i++) {
-            String subject = Subjects.fromUtf8(c.subjects().get(i));
+        List<String> subjects = c.subjects().stream().map(Subjects::fromUtf8).toList();
+        PatternSet.Pair overlap = stored != null && stored.subjects().equals(c.subjects())
+                ? null
+                : new PatternSet(subjects.stream().filter(Subjects::isValidPattern).toList()).firstOverlap();
+        for (String subject : subjects) {
             if (!Subjects.isValidPattern(subject)) {
                 throw invalid("invalid subject");
             }
             reserved(c, subject);
-            for (String other : c.subjects().subList(i + 1, c.subjects().size())) {
-                String wire = Subjects.fromUtf8(other);
-                if (Subjects.isValidPattern(wire) && Subjects.overlap(wire, subject)) {
-                    throw invalid("subject \"" + c.subjects().get(i) + "\" overlaps with \"" + other + "\"");
-                }
+            if (overlap != null && subject.equals(overlap.first())) {
+                throw invalid("subject \"" + Subjects.toUtf8(subject) + "\" overlaps with \"" + Subjects.toUtf8(overlap.second()) + "\"");
             }
         }
         return c;
@@ -394,10 +401,9 @@ public final class StreamConfigRules {
             destination = t.dest();
         }
         String wire = Subjects.fromUtf8(destination);
-        for (String subject : c.subjects()) {
-            if (Subjects.isValidPattern(wire) && Subjects.overlap(wire, Subjects.fromUtf8(subject))) {
-                throw invalid("stream configuration for republish destination forms a cycle");
-            }
+        if (Subjects.isValidPattern(wire)
+                && c.subjects().stream().anyMatch(subject -> Subjects.overlap(wire, Subjects.fromUtf8(subject)))) {
+            throw invalid("stream configuration for republish destination forms a cycle");
         }
         try {
             SubjectTransform.of(Subjects.fromUtf8(source), wire);
@@ -432,7 +438,9 @@ public final class StreamConfigRules {
      * @throws JsException when the change is not allowed
      */
     public StreamConfig checkUpdate(StreamConfig before, StreamConfig given) {
-        StreamConfig next = check(given);
+        // A promoted mirror gets the lists of its origin, which may come from an earlier release.
+        ListRules lists = before.mirror() != null && given.mirror() == null ? ListRules.BACKUP : ListRules.REQUEST;
+        StreamConfig next = check(given, before, lists);
         if (next.numReplicas() > 1 && options.clusterName().isEmpty()) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }

@@ -11,6 +11,9 @@ final class ActiveConsumers {
     /** Up to this many are all told of each message; more are looked up by their filters. */
     private static final int FEW = 16;
 
+    /** A consumer with more patterns is told of every message, which spares indexing them whenever it becomes active. */
+    private static final int MOST_INDEXED = 1_024;
+
     private static final class Entry {
         private final ConsumerLeader leader;
         private SubjectFilter indexed;
@@ -20,7 +23,8 @@ final class ActiveConsumers {
 
         Entry(ConsumerLeader leader) {
             this.leader = leader;
-            this.indexed = leader.live().filter();
+            SubjectFilter filter = leader.live().filter();
+            this.indexed = filter.patterns().size() > MOST_INDEXED ? SubjectFilter.ALL : filter;
         }
     }
 

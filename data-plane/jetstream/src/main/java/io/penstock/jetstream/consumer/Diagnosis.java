@@ -8,6 +8,7 @@ import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -33,6 +34,8 @@ record Diagnosis(
         long usedUntil) {
     /** A worker that has messages in flight is taken to be at work for so long after its last request or ack. */
     private static final long WORKING_NANOS = 5_000_000_000L;
+
+    private static final int FILTERS_SHOWN = 32;
 
     /** @param reason empty when the consumer is not stalled */
     record Stall(String reason, String detail) {}
@@ -111,7 +114,9 @@ record Diagnosis(
                             + " wait for earlier ones of their keys, and no more can be passed over");
         }
         if (undelivered == 0 && matchesNothing()) {
-            String filter = Subjects.toUtf8(String.join(", ", live.filter().patterns()));
+            List<String> all = live.filter().patterns();
+            String filter = Subjects.toUtf8(String.join(", ", all.subList(0, Math.min(all.size(), FILTERS_SHOWN))))
+                    + (all.size() > FILTERS_SHOWN ? " or " + (all.size() - FILTERS_SHOWN) + " more" : "");
             return new Stall(
                     "filter_matches_nothing", "no subject of stream " + context.streamName() + " matches " + filter);
         }
@@ -146,11 +151,7 @@ record Diagnosis(
         boolean onlyOwn = stream.subjectTransform() == null
                 && stream.sources().isEmpty()
                 && !stream.subjects().isEmpty();
-        return onlyOwn
-                && stream.subjects().stream()
-                        .map(Subjects::fromUtf8)
-                        .noneMatch(own ->
-                                live.filter().patterns().stream().anyMatch(filter -> Subjects.overlap(own, filter)));
+        return onlyOwn && !live.filter().asSet().overlaps(new PatternSet(stream.subjects().stream().map(Subjects::fromUtf8).toList()));
     }
 
     private ConsumerStatus.Pending pending(PendingSet.Entry entry) {

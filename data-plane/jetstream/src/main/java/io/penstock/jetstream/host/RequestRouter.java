@@ -29,6 +29,9 @@ public final class RequestRouter {
     /** What a request counts for; a pull or a direct get counts one. */
     private static final int REQUEST_COST = 8;
 
+    /** A large body counts more, so that requests with long lists run in turns of their own. */
+    private static final int BYTES_PER_COST = 256;
+
     /** Bounds the requests that run in slices. While so many are under way, the others stay in their queue. */
     private static final int MAX_SLICED_REQUESTS = 16;
 
@@ -229,7 +232,7 @@ public final class RequestRouter {
 
     /** Counts a request as waiting for the log, until the returned action answers it. */
     private Runnable waiting(ApiCall call) {
-        int cost = ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST;
+        int cost = (ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST) + call.body().length / BYTES_PER_COST;
         int resent = isResent(call) ? 1 : 0;
         waitingCost += cost;
         waitingResent += resent;

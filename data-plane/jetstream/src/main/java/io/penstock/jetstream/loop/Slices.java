@@ -3,6 +3,7 @@ package io.penstock.jetstream.loop;
 import java.util.Iterator;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +30,14 @@ public final class Slices {
 
     /** Walks one slice. At the end it runs {@code done} and answers false. */
     public static <T> boolean step(Iterator<T> items, int slice, Consumer<T> action, Runnable done) {
-        for (int i = 0; i < slice && items.hasNext(); i++) {
+        return step(items, slice, _ -> 1, action, done);
+    }
+
+    /** The same where an item may count for several. */
+    public static <T> boolean step(Iterator<T> items, int slice, ToIntFunction<T> weight, Consumer<T> action, Runnable done) {
+        for (long spent = 0; spent < slice && items.hasNext(); ) {
             T item = items.next();
+            spent += weight.applyAsInt(item);
             try {
                 action.accept(item);
             } catch (RuntimeException e) {

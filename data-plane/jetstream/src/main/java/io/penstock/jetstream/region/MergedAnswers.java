@@ -193,6 +193,12 @@ final class MergedAnswers {
         return Views.LIST_PAGE;
     }
 
+    /** A region ends its page early when the configurations are large. */
+    private static boolean endsBefore(JsonNode part, MergedStreams.Entry entry) {
+        int limit = part == null ? Views.LIST_PAGE : part.path("limit").asInt(Views.LIST_PAGE);
+        return limit < Views.LIST_PAGE && entry.offset() >= part.path("offset").asInt() + limit;
+    }
+
     /** A region's share of a page is a run of its own list, so one page from there has it. */
     private void list(
             PendingCall pending, Requests.StreamsPaged request, List<MergedStreams.Entry> all, Set<String> missing) {
@@ -210,7 +216,12 @@ final class MergedAnswers {
                     .forEach(info ->
                             infos.put(List.of(region, info.at("/config/name").asText()), info)));
             ArrayNode streams = fields.putArray("streams");
-            for (MergedStreams.Entry entry : page) {
+            for (int i = 0; i < page.size(); i++) {
+                MergedStreams.Entry entry = page.get(i);
+                if (i > 0 && endsBefore(parts.get(entry.region()), entry)) {
+                    fields.put("limit", i);
+                    break;
+                }
                 JsonNode info = infos.get(List.of(entry.region(), entry.name()));
                 if (info == null) {
                     fields.withArrayProperty("missing").add(entry.name());

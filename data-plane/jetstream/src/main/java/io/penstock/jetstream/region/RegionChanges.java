@@ -131,7 +131,7 @@ final class RegionChanges {
     private static StreamConfig read(ApiCall call, String name, boolean restores) {
         try {
             StreamConfig config = restores
-                    ? JetStreamJson.read(call.body(), Restore.class, false).config()
+                    ? JetStreamJson.readBackup(call.body(), Restore.class, false).config()
                     : StreamAdmission.readCreate(call, name).config();
             if (config == null) {
                 return null;
@@ -418,7 +418,7 @@ final class RegionChanges {
         return claims.stream()
                 .filter(claim -> others.inSync(claim.region()))
                 .filter(claim -> claim.name().equals(config.name())
-                        || claim.config().subjects().stream().anyMatch(subject -> subjects.overlaps(subject, null)))
+                        || subjects.anyOverlapping(claim.config().subjects(), false, _ -> true))
                 .map(RemoteStream::region)
                 .min(Comparator.naturalOrder())
                 .orElse(null);

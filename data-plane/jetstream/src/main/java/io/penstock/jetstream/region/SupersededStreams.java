@@ -66,7 +66,7 @@ final class SupersededStreams {
             }
         }
         StreamConfig plain = asNew(stream);
-        if (stream.subjects().stream().anyMatch(subject -> remote.overlaps(plain, subject))) {
+        if (remote.overlaps(plain, stream.subjects(), false)) {
             throw OwnError.PROMOTION_ABORTED.raise("another stream has one of its subjects");
         }
     }

@@ -91,7 +91,7 @@ final class PublishChecks {
             if (!allowed || headers.scheduleBlock == null) {
                 return JsError.MESSAGE_SCHEDULES_DISABLED.of();
             }
-            ApiError refused = Schedule.of(headers.scheduleBlock).check(stream.config(), subject, now);
+            ApiError refused = Schedule.of(headers.scheduleBlock).check(stream.config(), stream::takes, subject, now);
             if (refused != null) {
                 return refused;
             }

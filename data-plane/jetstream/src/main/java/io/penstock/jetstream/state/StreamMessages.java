@@ -9,6 +9,7 @@ import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
@@ -47,6 +48,10 @@ final class StreamMessages {
 
     private StreamConfig config;
     private SubjectTransform transform;
+
+    /** Built when a schedule first needs it. */
+    private PatternSet subjects;
+
     private StreamEvents events = StreamEvents.NONE;
     private String lastMessageId = "";
 
@@ -67,6 +72,7 @@ final class StreamMessages {
         config = next;
         sources = Source.allOf(next);
         transform = null;
+        subjects = null;
         if (next.subjectTransform() != null) {
             try {
                 String source = next.subjectTransform().src();
@@ -337,6 +343,14 @@ final class StreamMessages {
 
     StreamStore store() {
         return store;
+    }
+
+    /** Whether a subject is among those of the configuration. */
+    boolean takes(String subject) {
+        if (subjects == null) {
+            subjects = new PatternSet(config.subjects().stream().map(Subjects::fromUtf8).toList());
+        }
+        return subjects.matches(subject);
     }
 
     /** How subjects change on their way in; null when they do not. */

@@ -234,6 +234,7 @@ final class PublishPipeline {
         }
         if (command.headersLength() > 0 && writer.machine().config().allowMsgSchedules()) {
             maskUnknownZone(command);
+            maskLongPattern(command);
         }
         if (ownership.moving()) {
             ownership.park(command);
@@ -284,6 +285,14 @@ final class PublishPipeline {
         if (zone != null && TimeZones.find(zone) == null) {
             HeaderEdits.fillValue(
                     command.record(), command.headersOffset(), command.payloadOffset(), Schedule.ZONE, '?');
+        }
+    }
+
+    /** Every replica would parse the pattern, so a long one is overwritten with one that fails at once. */
+    private static void maskLongPattern(PublishCommand command) {
+        String pattern = Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN);
+        if (pattern != null && pattern.length() > Schedule.MAX_PATTERN_BYTES) {
+            HeaderEdits.fillValue(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN, '?');
         }
     }
 

@@ -1,11 +1,16 @@
 package io.penstock.jetstream.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.protocol.Subjects;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SubjectTreeTest {
@@ -40,11 +45,31 @@ class SubjectTreeTest {
                 String without = "s" + random.nextInt(12);
                 boolean expected = streams.entrySet().stream()
                         .anyMatch(e -> !e.getKey().equals(without) && Subjects.overlap(e.getValue(), asked));
-                assertThat(tree.overlaps(asked, without))
+                assertThat(tree.overlapping(asked, without) != null)
                         .as("seed %d: %s among %s without %s", seed, asked, streams, without)
                         .isEqualTo(expected);
+
+                List<String> list = List.of(asked, pattern(random), pattern(random));
+                Set<String> found = new HashSet<>();
+                tree.anyOverlapping(list, true, name -> !found.add(name) && name.isEmpty());
+                assertThat(found)
+                        .as("seed %d: %s among %s", seed, list, streams)
+                        .containsExactlyInAnyOrderElementsOf(streams.keySet().stream()
+                                .filter(name -> list.stream().anyMatch(one -> Subjects.overlap(streams.get(name), one)))
+                                .toList());
             }
         }
+    }
+
+    @Test
+    void onlyAddedSubjectsCountTowardsTheBoundOnComparisons() {
+        SubjectTree tree = new SubjectTree();
+        IntStream.range(0, 260_000).forEach(i -> tree.add("t" + i + ".a", "many"));
+
+        assertThatThrownBy(() -> tree.overlapsAdded(List.of("*.b"), "new")).hasMessageContaining("too many comparisons");
+        assertThat(tree.overlapsAdded(List.of("t7.*"), "new")).isTrue();
+        tree.add("*.b", "new");
+        assertThat(tree.overlapsAdded(List.of("*.b", "u.c"), "new")).isFalse();
     }
 
     @Test
@@ -52,11 +77,11 @@ class SubjectTreeTest {
         SubjectTree tree = new SubjectTree();
         tree.add("a.>", "one");
         tree.add("a.>", "two");
-        assertThat(tree.overlaps("a.b", "one")).isTrue();
+        assertThat(tree.overlapping("a.b", "one")).isEqualTo("two");
         tree.remove("a.>", "two");
-        assertThat(tree.overlaps("a.b", "one")).isFalse();
-        assertThat(tree.overlaps("a.b", "two")).isTrue();
+        assertThat(tree.overlapping("a.b", "one")).isNull();
+        assertThat(tree.overlapping("a.b", "two")).isEqualTo("one");
         tree.remove("a.>", "one");
-        assertThat(tree.overlaps(">", "")).isFalse();
+        assertThat(tree.overlapping(">", "")).isNull();
     }
 }

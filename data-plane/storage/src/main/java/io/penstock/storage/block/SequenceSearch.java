@@ -91,8 +91,11 @@ final class SequenceSearch {
 
     /** All subjects that match; null when they are many, or a scan of so many sequences is cheaper than to find them. */
     private List<Subject> fewMatching(SubjectFilter filter, long sequences) {
+        if (filter.isLiteral() && filter.patterns().size() > Math.max(SUBJECTS_ASKED, sequences / MESSAGES_PER_ENTRY)) {
+            return null;
+        }
         List<Subject> found = new ArrayList<>();
-        long entries = Math.clamp(sequences / MESSAGES_PER_ENTRY, SUBJECTS_ASKED, ENTRIES_ASKED);
+        long entries = Math.clamp(sequences / MESSAGES_PER_ENTRY, SUBJECTS_ASKED, Math.max(SUBJECTS_ASKED, ENTRIES_ASKED / filter.cost()));
         String rest = subjects.page(
                 filter,
                 "",
@@ -240,10 +243,13 @@ final class SequenceSearch {
         if (filter.isAll()) {
             return blocks.liveBetween(from, to);
         }
-        return countBySubjects(filter, from, to, false, ENTRIES_ASKED);
+        return countBySubjects(filter, from, to, false, filter.isLiteral() ? ENTRIES_ASKED : ENTRIES_ASKED / filter.cost());
     }
 
     private long countBySubjects(SubjectFilter filter, long from, long to, boolean lastOnly, long entries) {
+        if (filter.isLiteral() && filter.patterns().size() > entries) {
+            return -1;
+        }
         long[] sum = {0};
         String rest = subjects.page(filter, "", null, entries, subject -> {
             long known = knownCount(subject, from, to, lastOnly);

@@ -5,8 +5,8 @@ import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.cache.Budget;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -202,7 +202,7 @@ public final class SubjectIndex {
         if (filter.isLiteral()) {
             return literalPage(filter, prefix, after, mostScanned, visitor);
         }
-        String common = SubjectRange.commonPrefix(filter);
+        String common = filter.literalPrefix();
         if (!common.startsWith(prefix) && !prefix.startsWith(common)) {
             return null;
         }
@@ -228,21 +228,26 @@ public final class SubjectIndex {
     private String literalPage(
             SubjectFilter filter, String prefix, String after, long mostScanned, Predicate<Subject> visitor) {
         long left = mostScanned;
-        for (String name : new TreeSet<>(filter.patterns())) {
-            if (name.startsWith(prefix) && (after == null || name.compareTo(after) > 0)) {
-                Subject subject = get(name);
-                if ((subject != null && !visitor.test(subject)) || --left <= 0) {
-                    return name;
-                }
+        List<String> names = filter.sorted();
+        int found = Collections.binarySearch(names, firstName(prefix, after));
+        for (int i = found < 0 ? -found - 1 : found; i < names.size() && names.get(i).startsWith(prefix); i++) {
+            Subject subject = get(names.get(i));
+            if ((subject != null && !visitor.test(subject)) || --left <= 0) {
+                return names.get(i);
             }
         }
         return null;
     }
 
+    /** The lowest name that a page may hold. */
+    private static String firstName(String prefix, String after) {
+        // No string lies between a name and that name with a zero appended.
+        return after == null || after.compareTo(prefix) < 0 ? prefix : after + '\0';
+    }
+
     /** The next entries with a prefix, removed subjects among them. */
     private List<Subject> read(String prefix, String after, int most) {
-        // No string lies between a name and that name with a zero appended.
-        String from = after == null || after.compareTo(prefix) < 0 ? prefix : after + '\0';
+        String from = firstName(prefix, after);
         for (boolean again = false; ; again = true) {
             requireValid();
             try {

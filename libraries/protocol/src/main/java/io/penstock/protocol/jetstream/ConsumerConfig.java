@@ -124,7 +124,7 @@ public record ConsumerConfig(
         sampleFreq = sampleFreq == null ? "" : sampleFreq;
         deliverSubject = deliverSubject == null ? "" : deliverSubject;
         deliverGroup = deliverGroup == null ? "" : deliverGroup;
-        metadata = metadata == null ? Map.of() : Map.copyOf(metadata);
+        metadata = Metadata.copyOf(metadata);
         priorityGroups = priorityGroups == null ? List.of() : List.copyOf(priorityGroups);
     }
 

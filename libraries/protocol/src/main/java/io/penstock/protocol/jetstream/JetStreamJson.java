@@ -30,6 +30,11 @@ import java.util.List;
 
 /** Reads and writes the JSON of the JetStream API. Thread-safe. */
 public final class JetStreamJson {
+    /** Bounds a request, which a loop parses in one turn. */
+    public static final int MAX_REQUEST_BYTES = 1 << 20;
+
+    private static final int MAX_BACKUP_BYTES = 4 * MAX_REQUEST_BYTES;
+
     private static final ObjectMapper MAPPER = mapper();
     private static final ObjectReader STRICT = MAPPER.reader().with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     private static final ObjectReader LENIENT =
@@ -61,12 +66,24 @@ public final class JetStreamJson {
      * @param strict whether a field nobody knows is an error
      */
     public static <T> T read(byte[] json, Class<T> type, boolean strict) throws InvalidJsonException {
-        return read(json, type, strict, false);
+        return read(bounded(json, type, MAX_REQUEST_BYTES), type, strict, false);
+    }
+
+    /** Reads a record from a backup. It may be larger than a request, because earlier releases stored such ones. */
+    public static <T> T readBackup(byte[] json, Class<T> type, boolean strict) throws InvalidJsonException {
+        return read(bounded(json, type, MAX_BACKUP_BYTES), type, strict, false);
+    }
+
+    private static byte[] bounded(byte[] json, Class<?> type, int most) throws InvalidJsonException {
+        if (json.length > most && type.isRecord()) {
+            throw new InvalidJsonException("request is too large, maximum allowed is " + most + " bytes");
+        }
+        return json;
     }
 
     /** Reads exactly one JSON value and ignores unknown fields, as for pulls, direct gets and acknowledgements. */
     public static <T> T readOne(byte[] json, Class<T> type) throws InvalidJsonException {
-        return read(json, type, false, true);
+        return read(bounded(json, type, MAX_REQUEST_BYTES), type, false, true);
     }
 
     private static <T> T read(byte[] json, Class<T> type, boolean strict, boolean single) throws InvalidJsonException {

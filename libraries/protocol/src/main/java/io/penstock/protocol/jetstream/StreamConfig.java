@@ -101,7 +101,7 @@ public record StreamConfig(
         storage = storage == null ? StorageType.FILE : storage;
         sources = sources == null ? List.of() : List.copyOf(sources);
         compression = compression == null ? StoreCompression.NONE : compression;
-        metadata = metadata == null ? Map.of() : Map.copyOf(metadata);
+        metadata = Metadata.copyOf(metadata);
     }
 
     /** A builder with every value at its default. */

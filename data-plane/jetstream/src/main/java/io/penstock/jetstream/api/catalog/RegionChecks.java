@@ -47,8 +47,7 @@ public final class RegionChecks {
             if (account.context().isReplaced(config)) {
                 // A restored origin is superseded from the start, and leaves its subjects to its successor.
                 List<String> kept = remote.standing(config).subjects();
-                StreamAdmission.checkOverlap(
-                        config.toBuilder().subjects(kept).build(), subject -> remote.overlaps(config, subject));
+                StreamAdmission.checkOverlap(remote.overlaps(config, kept, true));
                 return;
             }
             AccountPolicy.checkFormerName(account, config);
@@ -62,7 +61,8 @@ public final class RegionChecks {
         }
         // A stream that has a conflict, or has lost some subjects to a plain mirror, can still be changed.
         Set<String> had = new HashSet<>(before == null ? List.of() : before.subjects());
-        StreamAdmission.checkOverlap(config, subject -> !had.contains(subject) && remote.overlaps(config, subject));
+        List<String> added = config.subjects().stream().filter(subject -> !had.contains(subject)).toList();
+        StreamAdmission.checkOverlap(remote.overlaps(config, added, true));
     }
 
     /** Refuses what only a restore may bring back. */

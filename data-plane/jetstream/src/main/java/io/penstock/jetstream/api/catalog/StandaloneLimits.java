@@ -52,7 +52,7 @@ final class StandaloneLimits {
     /** Any loop. */
     static void checkOverlap(HostedAccount account, StreamConfig config) {
         StreamDirectory directory = account.context().shared().directory();
-        StreamAdmission.checkOverlap(config, subject -> directory.overlapping(subject, config.name()) != null);
+        StreamAdmission.checkOverlap(directory.overlapsAdded(config));
     }
 
     /** @param before null for a new stream */

@@ -10,6 +10,7 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.Demotion;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.ShareSubjects;
@@ -33,10 +34,9 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 
 /**
  * The checks of a stream's configuration that hold on a node alone and in a cluster alike. Each throws a {@link
@@ -92,7 +92,7 @@ public final class StreamAdmission {
         }
         StreamConfig wanted = AccountPolicy.create(account, existing, ManagedFields.keep(existing, asked));
         ArchiveChecks.check(account, wanted, existing);
-        StreamConfig checked = rules(account, wanted, request.pedantic()).check(wanted);
+        StreamConfig checked = rules(account, wanted, request.pedantic()).check(wanted, existing, ListRules.REQUEST);
         if (existing == null) {
             RegionChecks.checkCreate(account, checked);
         }
@@ -106,7 +106,7 @@ public final class StreamAdmission {
                 : asked.subjects();
         return asked.mirror() == null
                 && asked.retention() == promoted.retention()
-                && Set.copyOf(subjects).equals(Set.copyOf(promoted.subjects()));
+                && new HashSet<>(subjects).equals(new HashSet<>(promoted.subjects()));
     }
 
     /** An update under a former name leaves alone where and how the promoted stream is stored. */
@@ -170,7 +170,7 @@ public final class StreamAdmission {
     private static StreamConfig demoted(HostedAccount account, StreamConfig before, StreamConfig asked) {
         StreamConfig standby = Demotion.again(before, asked);
         ArchiveChecks.check(account, standby, before);
-        return rules(account, standby, false).check(standby);
+        return rules(account, standby, false).check(standby, before, ListRules.BACKUP);
     }
 
     /** The mirrors of a share acknowledge nothing, so an interest stream would delete what they lack. */
@@ -189,7 +189,7 @@ public final class StreamAdmission {
 
     public static StreamConfig forRestore(HostedAccount account, StreamConfig given) {
         ArchiveChecks.check(account, given, null);
-        return rules(account, given, false).check(given);
+        return rules(account, given, false).check(given, null, ListRules.BACKUP);
     }
 
     private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
@@ -228,9 +228,9 @@ public final class StreamAdmission {
         return limits;
     }
 
-    /** @param taken whether another stream of the account has a subject that overlaps with this one */
-    public static void checkOverlap(StreamConfig config, Predicate<String> taken) {
-        if (config.subjects().stream().anyMatch(taken)) {
+    /** @param taken whether another stream of the account has a subject that overlaps with one of the stream's */
+    public static void checkOverlap(boolean taken) {
+        if (taken) {
             throw JsError.STREAM_SUBJECT_OVERLAP.raise();
         }
     }

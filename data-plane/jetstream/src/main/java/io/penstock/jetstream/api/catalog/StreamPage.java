@@ -5,6 +5,7 @@ import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Trash;
+import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.protocol.Subjects;
@@ -27,6 +28,9 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
     /** Subjects of so many streams are compared in one turn. */
     private static final int SLICE = 1000;
 
+    private static final int COMPARISONS_PER_STREAM = 16;
+    private static final int CHARS_PER_COMPARISON = 256;
+
     /**
      * Walks the streams in slices, taking turns with other accounts. Called on the control loop.
      *
@@ -43,21 +47,32 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
                 request.subject() == null || request.subject().isEmpty() ? null : Subjects.fromUtf8(request.subject());
         List<T> page = new ArrayList<>();
         int[] total = {0};
+        long[] bytes = {0};
+        int[] shown = {limit};
         Consumer<T> visit = stream -> {
             StreamConfig one = config.apply(stream);
             if (lists(one, subject)
                     && !Trash.hides(call, one)
                     && total[0]++ >= request.offset()
-                    && page.size() < limit) {
+                    && page.size() < shown[0]) {
                 page.add(stream);
+                bytes[0] += limit == Views.LIST_PAGE ? Pages.bytes(one) : 0;
+                // Some clients add the limit to the offset.
+                shown[0] = bytes[0] < Pages.INFO_BYTES ? limit : page.size();
             }
         };
         Runnable end =
-                () -> done.accept(new StreamPage<>(total[0], Pages.from(request.offset(), total[0]), limit, page));
-        BooleanSupplier step = () -> Slices.step(streams, SLICE, visit, end);
+                () -> done.accept(new StreamPage<>(total[0], Pages.from(request.offset(), total[0]), shown[0], page));
+        BooleanSupplier step = () -> Slices.step(streams, SLICE, stream -> weight(config.apply(stream), subject), visit, end);
         if (step.getAsBoolean()) {
             call.account().context().inSlices(step);
         }
+    }
+
+    /** What a stream counts for in a slice: each of its subjects may be compared with that of the request. */
+    public static int weight(StreamConfig config, String subject) {
+        int comparison = 1 + (subject == null ? 0 : subject.length() / CHARS_PER_COMPARISON);
+        return 1 + (int) ((long) comparison * config.subjects().size() / COMPARISONS_PER_STREAM);
     }
 
     /** Whether a list shows a stream. The request's subject is in wire bytes, or null for all streams. */

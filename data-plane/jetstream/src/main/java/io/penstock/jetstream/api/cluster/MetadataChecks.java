@@ -23,7 +23,7 @@ final class MetadataChecks {
     }
 
     static void checkOverlap(MetaMachine machine, String account, StreamConfig config) {
-        StreamAdmission.checkOverlap(config, subject -> machine.overlapping(account, subject, config.name()) != null);
+        StreamAdmission.checkOverlap(machine.overlapsAdded(account, config));
     }
 
     /**

@@ -15,6 +15,7 @@ import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
@@ -202,7 +203,7 @@ public final class ConsumerCreation {
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules =
                 new ConsumerConfigRules(options, account.limits(), tiers.limits(merged), parent, request.pedantic());
-        ConsumerConfig checked = rules.check(merged);
+        ConsumerConfig checked = rules.check(merged, stored, ListRules.REQUEST);
         ConsumerConfig wanted = account.context().isManaged()
                 ? DeliverRights.apply(call.origin(), account.client(), call.askedName(stream.name()), stored, checked)
                 : checked;
@@ -458,6 +459,7 @@ public final class ConsumerCreation {
     private static boolean precheck(
             StreamLeader stream, String name, ConsumerConfig config, ConsumerAction action, int limit) {
         ConsumerState existing = stream.machine().consumer(name);
+        FilterAdmission.check(stream.machine(), existing, config);
         if (existing == null) {
             ConsumerRules.checkNew(stream.machine().config(), stream.machine().consumerTable(), config, action, limit);
             return false;

@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.consumer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ConsumerViews;
+import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.context.Allowance;
@@ -24,6 +25,8 @@ import java.util.function.Consumer;
 final class ConsumerInfos {
     /** What writing one consumer's information counts for in an {@link Allowance}. */
     private static final int INFO_UNITS = 16;
+
+    private static final int INFO_BYTES_PER_UNIT = 128;
 
     private final ApiCall call;
     private final String type;
@@ -101,7 +104,7 @@ final class ConsumerInfos {
             ObjectNode info = JetStreamJson.tree(ConsumerViews.consumer(stream, consumer, versions));
             info.put("stream_name", call.askedName(stream.name()));
             infos.add(stream.ledConsumers().isStandby(name) ? info.put("standby", true) : info);
-            allowance.spend(INFO_UNITS);
+            allowance.spend(INFO_UNITS + Pages.bytes(consumer.live().config()) / INFO_BYTES_PER_UNIT);
         }
         return consumer != null;
     }

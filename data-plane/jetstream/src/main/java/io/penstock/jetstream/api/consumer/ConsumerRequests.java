@@ -30,6 +30,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.PullRequest;
 import io.penstock.storage.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Requests that look at consumers, and requests for messages. */
@@ -61,10 +62,15 @@ public final class ConsumerRequests {
         StreamLeader owner = Calls.stream(call, stream);
         ConsumerTable all = owner.machine().consumerTable();
         int from = Pages.from(request.offset(), all.listed());
-        ObjectNode fields = Pages.page(all.listed(), from, Views.LIST_PAGE);
-        List<String> names = all.page(from, Views.LIST_PAGE).stream()
-                .map(ConsumerState::name)
-                .toList();
+        List<ConsumerState> page = all.page(from, Views.LIST_PAGE);
+        List<String> names = new ArrayList<>();
+        for (long bytes = 0; names.size() < page.size() && bytes < Pages.INFO_BYTES; ) {
+            ConsumerState next = page.get(names.size());
+            names.add(next.name());
+            bytes += Pages.bytes(next.config());
+        }
+        // Some clients add the limit to the offset.
+        ObjectNode fields = Pages.page(all.listed(), from, names.size() < page.size() ? names.size() : Views.LIST_PAGE);
         ConsumerInfos.ofAll(call, LISTED, owner, names, infos -> {
             fields.putArray("consumers").addAll(infos);
             Responder.ok(call, LISTED, fields);

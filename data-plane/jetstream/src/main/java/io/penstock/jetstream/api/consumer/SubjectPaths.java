@@ -53,8 +53,11 @@ final class SubjectPaths {
     /** Null when the subject does not match. An empty source matches all, and an empty destination changes nothing. */
     private static String apply(String source, String destination, String subject) {
         String pattern = source.isEmpty() ? ">" : Subjects.fromUtf8(source);
+        if (!Subjects.matches(pattern, subject)) {
+            return null;
+        }
         if (destination.isEmpty()) {
-            return Subjects.matches(pattern, subject) ? subject : null;
+            return subject;
         }
         try {
             return SubjectTransform.of(pattern, Subjects.fromUtf8(destination)).apply(subject, _ -> 0);

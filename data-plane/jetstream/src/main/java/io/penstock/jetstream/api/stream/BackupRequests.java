@@ -23,6 +23,7 @@ import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
@@ -107,7 +108,7 @@ public final class BackupRequests {
         if (Calls.isBlank(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
-        Restore request = JetStreamJson.read(call.body(), Restore.class, options.strict());
+        Restore request = JetStreamJson.readBackup(call.body(), Restore.class, options.strict());
         StreamConfig given = request.config() == null ? StreamConfig.builder().build() : request.config();
         if (given.name().isEmpty()) {
             given = given.toBuilder().name(name).build();
@@ -156,7 +157,7 @@ public final class BackupRequests {
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
-            ConsumerConfig consumer = rules.check(given);
+            ConsumerConfig consumer = rules.check(given, null, ListRules.BACKUP);
             ConsumerConfigRules.checkRelease(consumer, consumerFeatures);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {

@@ -4,6 +4,8 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListBound;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.sourcing.MirrorReads;
@@ -185,6 +187,11 @@ public final class DirectGet {
         }
         if (!isValid(request)) {
             DirectReply.status(call, "408 Bad Request", "");
+            return null;
+        }
+        String refusal = request.multiLast().isEmpty() ? null : ListRules.REQUEST.patterns(ListBound.MULTI_LAST, request.multiLast());
+        if (refusal != null) {
+            DirectReply.status(call, "408 Bad Request: " + refusal, "");
             return null;
         }
         return request;

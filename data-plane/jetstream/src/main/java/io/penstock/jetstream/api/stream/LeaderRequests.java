@@ -9,6 +9,7 @@ import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -63,6 +64,7 @@ public final class LeaderRequests {
 
     private void stepDown(ApiCall call, StreamLeader stream, String type) throws InvalidJsonException {
         StepDown request = Calls.optional(call, StepDown.class, options.strict());
+        ListRules.checkTags(request.placement());
         GroupContext group = stream.group();
         if (!group.clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();

@@ -13,9 +13,9 @@ final class Slices {
 
     private Slices() {}
 
-    /** Messages to search or count. Each is compared with every pattern of the filter. */
+    /** Messages to search or count. A filter that is costly to match gets fewer. */
     static int messages(SubjectFilter filter) {
-        return Math.max(LEAST_MESSAGES, MESSAGES / filter.patterns().size());
+        return Math.max(LEAST_MESSAGES, MESSAGES / filter.cost());
     }
 
     /** Whether the store finds the next or last match without a scan. */

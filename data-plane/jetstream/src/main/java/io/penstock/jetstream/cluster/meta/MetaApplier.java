@@ -260,6 +260,16 @@ final class MetaApplier {
                 a.account(), config, group, a.created(), a.generation(), state.origin() + index, null, target);
     }
 
+    boolean overlapsAdded(String account, StreamConfig config) {
+        SubjectTree tree = subjects.get(account);
+        if (tree == null) {
+            return false;
+        }
+        synchronized (tree) {
+            return tree.overlapsAdded(config.subjects(), config.name());
+        }
+    }
+
     private void put(StreamAssignment before, StreamEntry after) {
         replaceSubjects(before, after.assignment());
         MetaState previous = state;

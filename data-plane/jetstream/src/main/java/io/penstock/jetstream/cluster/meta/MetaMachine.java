@@ -6,6 +6,7 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.Snapshots;
 import io.penstock.jetstream.loop.OnLoop;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.metrics.RecoveryCheck;
 import java.io.IOException;
 import java.io.InputStream;
@@ -185,6 +186,11 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     /** A stream other than {@code without} whose subjects overlap with this one, or null. Any thread. */
     public String overlapping(String account, String subject, String without) {
         return applier.overlapping(account, subject, without);
+    }
+
+    /** Whether a subject that this configuration adds overlaps with another stream. Any thread. */
+    public boolean overlapsAdded(String account, StreamConfig config) {
+        return applier.overlapsAdded(account, config);
     }
 
     /** An object that is replaced after each change of {@link #state} and {@link #overlapping}. Any thread. */

@@ -82,6 +82,8 @@ final class MessageCursor {
         }
         searched = Math.max(searched, live.nextSequence());
         long found = store.nextSequence(live.filter(), searched, searched + NEARBY);
+        // The delivery pays for this search where the filter has one pattern.
+        allowance.scanned((live.filter().cost() - 1L) * (found == 0 ? 0 : found - searched + 1));
         long last = found == 0 ? store.state().lastSequence() : found;
         while (found == 0 && searched <= last && allowance.remains()) {
             long to = Math.min(last, Scans.sliceEnd(store, live.filter(), searched, allowance));

@@ -93,7 +93,7 @@ public final class PendingCount {
         }
         scanning = true;
         long start = oneSubject ? Math.max(from, store.nextSequence(filter, from)) : from;
-        long to = Scans.scanEnd(store, start, allowance);
+        long to = Scans.scanEnd(store, filter, start, allowance);
         count += store.pending(filter, start, to, false);
         countedTo = to;
     }

@@ -14,7 +14,7 @@ final class Scans {
             // The store answers from its indexes.
             return Long.MAX_VALUE;
         }
-        return scanEnd(store, from, allowance);
+        return scanEnd(store, filter, from, allowance);
     }
 
     static boolean isOneSubject(SubjectFilter filter) {
@@ -22,11 +22,12 @@ final class Scans {
     }
 
     /** As {@link #sliceEnd}, where every message has to be looked at. */
-    static long scanEnd(StreamStore store, long from, Allowance allowance) {
+    static long scanEnd(StreamStore store, SubjectFilter filter, long from, Allowance allowance) {
         long last = store.state().lastSequence();
-        int most = allowance.scannable();
+        int cost = filter.cost();
+        int most = Math.max(1, allowance.scannable() / cost);
         long to = last - from < most ? last : store.sliceEnd(from, most);
-        allowance.scanned(Math.clamp(to - from + 1, 0, most));
+        allowance.scanned((long) cost * Math.clamp(to - from + 1, 0, most));
         return to >= last ? Long.MAX_VALUE : to;
     }
 }

@@ -12,6 +12,9 @@ final class CompactConfig {
     /** The filter's share, and the entry of the filter index. */
     private static final int PATTERN_BYTES = 64;
 
+    /** What a pattern of a list takes beyond that: its entries in the filter's set and in the leader's index. */
+    private static final int LISTED_PATTERN_BYTES = 48;
+
     private CompactConfig() {}
 
     /** An equal configuration that shares its names and the usual metadata. */
@@ -34,7 +37,7 @@ final class CompactConfig {
             bytes += text(group);
         }
         for (String subject : config.filterSubjects()) {
-            bytes += PATTERN_BYTES + text(subject);
+            bytes += PATTERN_BYTES + LISTED_PATTERN_BYTES + text(subject);
         }
         if (!USUAL_METADATA.equals(config.metadata())) {
             bytes += 32 * ConsumerFeatures.of(config).nakDelays().size();

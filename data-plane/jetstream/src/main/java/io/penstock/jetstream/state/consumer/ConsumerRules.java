@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.consumer;
 
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -147,7 +148,7 @@ public final class ConsumerRules {
         if (counted > 0) {
             if (ConsumerState.filterOf(config).isAll()
                     && config.filterSubject().isEmpty()
-                    && others.byFilter().anyOverlapping(">", ConsumerRules::isWorker)) {
+                    && others.byFilter().anyOverlapping(SubjectFilter.ALL, ConsumerRules::isWorker)) {
                 throw JsError.CONSUMER_WQ_MULTIPLE_UNFILTERED.raise();
             }
             checkUnique(others, "", config);
@@ -160,10 +161,8 @@ public final class ConsumerRules {
 
     private static void checkUnique(ConsumerTable others, String except, ConsumerConfig config) {
         Predicate<ConsumerState> conflicts = other -> !other.name().equals(except) && isWorker(other);
-        for (String pattern : ConsumerState.filterOf(config).patterns()) {
-            if (others.byFilter().anyOverlapping(pattern, conflicts)) {
-                throw JsError.CONSUMER_WQ_CONSUMER_NOT_UNIQUE.raise();
-            }
+        if (others.byFilter().anyOverlapping(ConsumerState.filterOf(config), conflicts)) {
+            throw JsError.CONSUMER_WQ_CONSUMER_NOT_UNIQUE.raise();
         }
     }
 

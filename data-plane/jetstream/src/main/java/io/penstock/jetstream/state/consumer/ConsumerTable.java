@@ -203,6 +203,7 @@ public final class ConsumerTable {
 
     private void add(ConsumerState consumer) {
         index(consumer);
+        byFilter.put(consumer.filter(), consumer.id(), consumer);
         kinds.merge(Kind.of(consumer), 1, Integer::sum);
         flowControlled += isFlowControlled(consumer) ? 1 : 0;
         memoryBytes += consumer.memoryBytes();
@@ -217,7 +218,6 @@ public final class ConsumerTable {
         consumer.snapshot = snapshots;
         byName.put(consumer);
         byId.put(consumer);
-        byFilter.put(consumer.filter(), consumer.id(), consumer);
     }
 
     /** Removes a consumer and answers it, or null. */
@@ -254,6 +254,7 @@ public final class ConsumerTable {
         if (consumer.snapshot != snapshots) {
             writable = consumer.copy();
             index(writable);
+            byFilter.replace(writable.filter(), writable.id(), writable);
         }
         long before = writable.memoryBytes();
         try {

@@ -100,7 +100,8 @@ public final class StartSearches {
 
     /** The start of deliver policy last, or 0 when the newest messages do not tell. */
     private long lastNearby(SubjectFilter filter, StreamState state) {
-        boolean cheap = filter.isAll() || filter.isLiteral() || state.messages() <= MESSAGES_SEARCHED_AT_ONCE;
+        boolean fewSubjects = filter.isLiteral() && filter.patterns().size() <= SUBJECTS_SEARCHED_AT_ONCE;
+        boolean cheap = filter.isAll() || fewSubjects || state.messages() <= MESSAGES_SEARCHED_AT_ONCE;
         long from = cheap ? 0 : state.lastSequence() - MESSAGES_SEARCHED_AT_ONCE;
         long found = store.lastSequence(filter, from, Long.MAX_VALUE);
         return found == 0 && cheap ? state.lastSequence() + 1 : found;
@@ -125,7 +126,8 @@ public final class StartSearches {
 
     private void advance(String name, int subjects) {
         Search search = searches.get(name);
-        search.after = store.subjects(search.filter, "", search.after, subjects, (subject, state) -> {
+        int most = Math.max(1, subjects / search.filter.cost());
+        search.after = store.subjects(search.filter, "", search.after, most, (subject, state) -> {
             if (state.lastSequence() <= search.last && !search.pinned.contains(subject)) {
                 search.take(state.lastSequence());
             }

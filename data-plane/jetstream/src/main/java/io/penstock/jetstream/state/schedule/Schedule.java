@@ -12,6 +12,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.schedule.Timing;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +21,11 @@ import java.util.regex.Pattern;
  * @param timing null when the pattern is invalid
  */
 public record Schedule(Timing timing, String zone, String target, String source, String ttl, String rollup) {
+    public static final String PATTERN = "Nats-Schedule";
+
+    /** Only the leader checks this, because replicas must agree on what is valid. */
+    public static final int MAX_PATTERN_BYTES = 1_024;
+
     public static final String ZONE = "Nats-Schedule-Time-Zone";
     public static final String SCHEDULER = "Nats-Scheduler";
     public static final String NEXT = "Nats-Schedule-Next";
@@ -35,7 +41,7 @@ public record Schedule(Timing timing, String zone, String target, String source,
 
     public static Schedule of(byte[] headers) {
         String zone = Headers.value(headers, ZONE);
-        String pattern = value(headers, "Nats-Schedule");
+        String pattern = value(headers, PATTERN);
         return new Schedule(
                 pattern == null ? null : Timing.parse(pattern, zone != null),
                 zone,
@@ -53,8 +59,10 @@ public record Schedule(Timing timing, String zone, String target, String source,
     /**
      * Why a stream does not take this schedule on a subject; null when it does. Only the form of a zone's name is checked,
      * because replicas may know different zones. The leader overwrites a name that it does not know.
+     *
+     * @param taken whether a subject is among the stream's
      */
-    public ApiError check(StreamConfig stream, String subject, long now) {
+    public ApiError check(StreamConfig stream, Predicate<String> taken, String subject, long now) {
         if (zone != null && !ZONE_NAME.matcher(zone).matches()) {
             return JsError.MESSAGE_SCHEDULES_TIME_ZONE_INVALID.of();
         }
@@ -76,18 +84,14 @@ public record Schedule(Timing timing, String zone, String target, String source,
         if (source != null && (source.equals(target) || source.equals(subject) || !Subjects.isValidLiteral(source))) {
             return JsError.MESSAGE_SCHEDULES_SOURCE_INVALID.of();
         }
-        if (!takes(stream, target)) {
+        if (!taken.test(target)) {
             return JsError.MESSAGE_SCHEDULES_TARGET_INVALID.of();
         }
-        return source == null || takes(stream, source) ? null : JsError.MESSAGE_SCHEDULES_SOURCE_INVALID.of();
+        return source == null || taken.test(source) ? null : JsError.MESSAGE_SCHEDULES_SOURCE_INVALID.of();
     }
 
     private boolean hasTarget() {
         return target != null && Subjects.isValidLiteral(target);
-    }
-
-    private static boolean takes(StreamConfig stream, String subject) {
-        return stream.subjects().stream().anyMatch(pattern -> Subjects.matches(Subjects.fromUtf8(pattern), subject));
     }
 
     /** Whether it can fire. Messages of a mirror or a backup have not passed {@link #check}. */

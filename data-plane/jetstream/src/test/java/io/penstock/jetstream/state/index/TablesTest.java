@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The paged collections against those of the JDK, on random operations. */
@@ -124,17 +125,30 @@ class TablesTest {
             patterns.add(subject(true));
             index.put(SubjectFilter.of(patterns.getLast()), id, id);
             String literal = subject(false);
-            String pattern = subject(true);
+            List<String> asked = Stream.generate(() -> subject(true)).limit(1 + id % 12).toList();
             List<Integer> matching = new ArrayList<>();
             List<Integer> overlapping = new ArrayList<>();
             index.anyMatching(literal, found -> !matching.add(found));
-            index.anyOverlapping(pattern, found -> !overlapping.add(found));
+            index.anyOverlapping(SubjectFilter.of(asked), found -> !overlapping.add(found));
 
             assertThat(matching.stream().sorted().toList())
                     .isEqualTo(ids(patterns, other -> Subjects.matches(other, literal)));
-            assertThat(overlapping.stream().sorted().toList())
-                    .isEqualTo(ids(patterns, other -> Subjects.overlap(other, pattern)));
+            assertThat(overlapping.stream().distinct().sorted().toList())
+                    .isEqualTo(ids(patterns, other -> asked.stream().anyMatch(one -> Subjects.overlap(other, one))));
         }
+    }
+
+    /** Retention depends on these answers, so they must stay those of earlier releases. */
+    @Test
+    void aLargeFilterIndexFindsAnEmptyTokenOnlyUnderAStar() {
+        FilterIndex<String> index = new FilterIndex<>();
+        IntStream.range(0, 20).forEach(id -> index.put(SubjectFilter.of("other." + id), id, "other"));
+        List.of("a.*.b", "a.>", ">").forEach(pattern -> index.put(SubjectFilter.of(pattern), 99, pattern));
+        List<String> found = new ArrayList<>();
+
+        index.anyMatching("a..b", pattern -> !found.add(pattern));
+
+        assertThat(found).containsExactlyInAnyOrder("a.*.b", ">");
     }
 
     private static List<Integer> ids(List<String> patterns, Predicate<String> test) {
