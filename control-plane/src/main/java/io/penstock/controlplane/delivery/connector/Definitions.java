@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 
 /** Validates a connector's settings and fills in their defaults. Pure. */
 final class Definitions {
-    static final int MAX_FILTERS = 32;
+    /** Below the broker's bound for a consumer, because every lease carries the definition. */
+    static final int MAX_FILTERS = 256;
+
     static final int MAX_CONCURRENCY = 16;
     static final int MIN_REQUEST_BYTES = 64 << 10;
 

@@ -23,6 +23,7 @@ public final class RefusedSettings {
             Map.entry("async persist mode ", "persist_mode"),
             Map.entry("maximum replicas ", "num_replicas"),
             Map.entry("subject \"", "subjects"),
+            Map.entry("too many subjects", "subjects"),
             Map.entry("subjects that overlap ", "subjects"),
             Map.entry("capturing all subjects ", "subjects"),
             Map.entry("stream configuration for republish ", "republish"),
@@ -85,6 +86,7 @@ public final class RefusedSettings {
         return switch (code) {
             case 10013, 10105, 10148 -> "name";
             case 10093, 10099, 10100, 10136, 10138, 10139 -> "filter_subjects";
+            case 10012 -> description.contains("filter") && description.startsWith("too many ") ? "filter_subjects" : metadataField(description);
             case 10079, 10081, 10112 -> "deliver_subject";
             case 10082, 10121 -> "max_ack_pending";
             case 10084, 10098 -> "ack_policy";
