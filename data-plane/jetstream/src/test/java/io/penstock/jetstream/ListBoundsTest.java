@@ -61,21 +61,37 @@ class ListBoundsTest {
             filters("positions of wildcards", ListRules.LAYOUTS, n -> texts(n, i -> "s.k" + i + ".a".repeat(i) + ".*")),
             filters("tokens of one", ListRules.PATTERN_TOKENS, n -> texts(1, _ -> "s" + ".*".repeat(n - 1))),
             filters("bytes of one", ListRules.PATTERN_BYTES, n -> texts(1, _ -> "s." + "x".repeat(n - 2))),
-            filters("tokens of all", ListRules.LIST_TOKENS, n -> texts(1_000, i -> "k" + i + ".*".repeat((n + i) / 1_000 - 1))),
+            filters(
+                    "tokens of all",
+                    ListRules.LIST_TOKENS,
+                    n -> texts(1_000, i -> "k" + i + ".*".repeat((n + i) / 1_000 - 1))),
             new Kind("ConsumerConfig.filterSubjects", "work queue", FILTERS, ListBoundsTest::workQueue),
             consumer("backoff", ListBound.BACKOFF, n -> "\"backoff\":[" + join(n, _ -> "1000000000") + "]"),
             consumer("metadata", ListBound.METADATA, ListBoundsTest::metadata),
-            consumer("priorityGroups", ListBound.PRIORITY_GROUPS,
+            consumer(
+                    "priorityGroups",
+                    ListBound.PRIORITY_GROUPS,
                     n -> "\"priority_policy\":\"overflow\",\"priority_groups\":" + texts(n, i -> "g" + i)),
             stream("StreamConfig.subjects", SUBJECTS, n -> "\"subjects\":" + texts(n, i -> mixed("t", i))),
             new Kind("StreamConfig.subjects", "beside another stream", SUBJECTS, ListBoundsTest::besideAnother),
             stream("StreamConfig.metadata", ListBound.METADATA.most(), ListBoundsTest::metadata),
-            stream("StreamConfig.sources", 2_000, n -> "\"sources\":[" + join(n, i -> "{\"name\":\"o" + i + "\"}") + "]"),
-            stream("StreamSource.subjectTransforms", ListBound.TRANSFORMS.most(),
-                    n -> "\"mirror\":{\"name\":\"S\",\"subject_transforms\":[" + join(n, i -> "{\"src\":\"" + mixed("s", i) + "\"}") + "]}"),
-            stream("StreamConfig.republish", ListRules.PATTERN_TOKENS,
+            stream(
+                    "StreamConfig.sources",
+                    2_000,
+                    n -> "\"sources\":[" + join(n, i -> "{\"name\":\"o" + i + "\"}") + "]"),
+            stream(
+                    "StreamSource.subjectTransforms",
+                    ListBound.TRANSFORMS.most(),
+                    n -> "\"mirror\":{\"name\":\"S\",\"subject_transforms\":["
+                            + join(n, i -> "{\"src\":\"" + mixed("s", i) + "\"}") + "]}"),
+            stream(
+                    "StreamConfig.republish",
+                    ListRules.PATTERN_TOKENS,
                     n -> "\"republish\":{\"src\":\"*\",\"dest\":\"to" + ".$1".repeat(n - 1) + "\"}"),
-            stream("Placement.tags", ListBound.TAGS.most(), n -> "\"placement\":{\"tags\":" + texts(n, i -> "!t" + i) + "}"),
+            stream(
+                    "Placement.tags",
+                    ListBound.TAGS.most(),
+                    n -> "\"placement\":{\"tags\":" + texts(n, i -> "!t" + i) + "}"),
             new Kind("MessageGetRequest.multiLast", "", ListBound.MULTI_LAST.most(), ListBoundsTest::multiLast),
             new Kind("RedriveRequest.sequences", "", 1_000, ListBoundsTest::redrive));
 
@@ -120,7 +136,8 @@ class ListBoundsTest {
 
     /** All keys have the same hash code. */
     private static String metadata(int count) {
-        IntFunction<String> key = i -> Integer.toBinaryString(i | 1 << 13).replace("0", "Aa").replace("1", "BB");
+        IntFunction<String> key =
+                i -> Integer.toBinaryString(i | 1 << 13).replace("0", "Aa").replace("1", "BB");
         return "\"metadata\":{" + join(count, i -> '"' + key.apply(i) + "\":\"\"") + "}";
     }
 
@@ -131,20 +148,29 @@ class ListBoundsTest {
     private static JsonNode put(TestingSimNode node, String stream, String name, String fields) {
         return node.api(
                 "CONSUMER.CREATE.%s.%s".formatted(stream, name),
-                "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"ack_policy\":\"explicit\",%s}}".formatted(stream, name, fields));
+                "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"ack_policy\":\"explicit\",%s}}"
+                        .formatted(stream, name, fields));
     }
 
-    private static JsonNode putFilters(TestingSimNode node, String stream, String name, int count, IntFunction<String> filter) {
+    private static JsonNode putFilters(
+            TestingSimNode node, String stream, String name, int count, IntFunction<String> filter) {
         return put(node, stream, name, "\"filter_subjects\":" + texts(count, filter));
     }
 
     private static Kind filters(String what, int bound, IntFunction<String> list) {
-        return new Kind("ConsumerConfig.filterSubjects", what, bound,
+        return new Kind(
+                "ConsumerConfig.filterSubjects",
+                what,
+                bound,
                 (node, n) -> refusal(put(node, "S", "c", "\"filter_subjects\":" + list.apply(n))));
     }
 
     private static Kind consumer(String field, ListBound bound, IntFunction<String> fields) {
-        return new Kind("ConsumerConfig." + field, "", bound.most(), (node, n) -> refusal(put(node, "S", "c", fields.apply(n))));
+        return new Kind(
+                "ConsumerConfig." + field,
+                "",
+                bound.most(),
+                (node, n) -> refusal(put(node, "S", "c", fields.apply(n))));
     }
 
     private static Kind stream(String field, int bound, IntFunction<String> fields) {
@@ -163,41 +189,50 @@ class ListBoundsTest {
     }
 
     private static String multiLast(TestingSimNode node, int count) {
-        String status = node.request("$JS.API.DIRECT.GET.S", "{\"multi_last\":" + texts(count, i -> mixed("s", i)) + "}").headers();
+        String status = node.request(
+                        "$JS.API.DIRECT.GET.S", "{\"multi_last\":" + texts(count, i -> mixed("s", i)) + "}")
+                .headers();
         return status.contains("404 No Results") ? "" : status;
     }
 
     private static String redrive(TestingSimNode node, int count) {
         node.createStream("D", "\"subjects\":[\"dead\"]");
         put(node, "S", "c", "\"metadata\":{\"penstock.dead_letter_subject\":\"dead\"}");
-        return refusal(node.api("CONSUMER.REDRIVE.S.c", "{\"dry_run\":true,\"sequences\":[" + join(count, i -> "" + (i + 1)) + "]}"));
+        return refusal(node.api(
+                "CONSUMER.REDRIVE.S.c", "{\"dry_run\":true,\"sequences\":[" + join(count, i -> "" + (i + 1)) + "]}"));
     }
 
     @TestFactory
     Stream<DynamicTest> aListPassesAtItsBoundWithLinearWorkAndIsRefusedAboveIt() {
-        return KINDS.stream().map(kind -> dynamicTest(kind.field + " " + kind.what, () -> {
-            TestingSimNode node = node();
-            TestingSimNode other = node();
+        return KINDS.stream()
+                .map(kind -> dynamicTest(kind.field + " " + kind.what, () -> {
+                    TestingSimNode node = node();
+                    TestingSimNode other = node();
 
-            long atBound = work.of(() -> assertThat(kind.send.apply(node, kind.bound)).as("%s", kind).isEmpty());
-            long above = work.of(() -> assertThat(kind.send.apply(other, kind.bound + 1).replace(",", "")).as("%s", kind).contains("" + kind.bound));
+                    long atBound = work.of(() -> assertThat(kind.send.apply(node, kind.bound))
+                            .as("%s", kind)
+                            .isEmpty());
+                    long above = work.of(() -> assertThat(
+                                    kind.send.apply(other, kind.bound + 1).replace(",", ""))
+                            .as("%s", kind)
+                            .contains("" + kind.bound));
 
-            assertThat(atBound).as("%s", kind).isBetween(1L, (long) WORK_PER_ENTRY * kind.bound);
-            assertThat(above).as("%s", kind).isLessThan(200);
-        }));
+                    assertThat(atBound).as("%s", kind).isBetween(1L, (long) WORK_PER_ENTRY * kind.bound);
+                    assertThat(above).as("%s", kind).isLessThan(200);
+                }));
     }
 
     @Test
     void everyListOfEveryRequestHasACase() {
         Set<String> fields = new TreeSet<>();
         new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.penstock.jetstream")
-                .stream()
-                .flatMap(type -> type.getCodeUnits().stream())
-                .filter(ListBoundsTest::readsRequest)
-                .flatMap(unit -> unit.getReferencedClassObjects().stream())
-                .forEach(type -> addLists(type.getValue().reflect(), fields));
+                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                        .importPackages("io.penstock.jetstream")
+                        .stream()
+                        .flatMap(type -> type.getCodeUnits().stream())
+                        .filter(ListBoundsTest::readsRequest)
+                        .flatMap(unit -> unit.getReferencedClassObjects().stream())
+                        .forEach(type -> addLists(type.getValue().reflect(), fields));
 
         assertThat(fields).containsAll(BOUNDED_ELSEWHERE.keySet()).contains("StreamSource.subjectTransforms");
         fields.removeAll(BOUNDED_ELSEWHERE.keySet());
@@ -205,7 +240,12 @@ class ListBoundsTest {
     }
 
     private static boolean readsRequest(JavaCodeUnit unit) {
-        Set<String> readers = Set.of("JetStreamJson.read", "JetStreamJson.readOne", "JetStreamJson.readBackup", "Calls.optional", "RequestBodies.optional");
+        Set<String> readers = Set.of(
+                "JetStreamJson.read",
+                "JetStreamJson.readOne",
+                "JetStreamJson.readBackup",
+                "Calls.optional",
+                "RequestBodies.optional");
         return unit.getMethodCallsFromSelf().stream()
                 .anyMatch(call -> readers.contains(call.getTargetOwner().getSimpleName() + "." + call.getName()));
     }
@@ -233,10 +273,14 @@ class ListBoundsTest {
         TestingSimNode node = node();
         fill(node, 40_000, i -> "s.key" + i % 20_000);
         for (String policy : List.of("all", "last_per_subject", "last")) {
-            long pending = Map.of("all", 4_000, "last_per_subject", 2_000, "last", 1).get(policy);
-            String fields = "\"deliver_policy\":\"%s\",\"filter_subjects\":%s".formatted(policy, texts(2_000, i -> "s.key" + 7 * i));
+            long pending =
+                    Map.of("all", 4_000, "last_per_subject", 2_000, "last", 1).get(policy);
+            String fields = "\"deliver_policy\":\"%s\",\"filter_subjects\":%s"
+                    .formatted(policy, texts(2_000, i -> "s.key" + 7 * i));
 
-            long steps = work.of(() -> assertThat(put(node, "S", policy, fields).path("num_pending").asLong()).isEqualTo(pending));
+            long steps = work.of(() -> assertThat(
+                            put(node, "S", policy, fields).path("num_pending").asLong())
+                    .isEqualTo(pending));
 
             assertThat(steps).as(policy).isBetween(2_000L, 2 * 40_000L);
         }
@@ -247,7 +291,9 @@ class ListBoundsTest {
         TestingSimNode node = node();
         fill(node, 20_000, i -> "s.a.a.a.a.a.k" + i);
         TestingSimNode.Inbox answer = node.inbox();
-        node.send("$JS.API.CONSUMER.CREATE.S.c", answer.subject,
+        node.send(
+                "$JS.API.CONSUMER.CREATE.S.c",
+                answer.subject,
                 "{\"stream_name\":\"S\",\"config\":{\"filter_subjects\":" + texts(64, i -> mixed("s", i)) + "}}");
         int[] turns = {0};
         node.loop.execute(new Runnable() {
@@ -260,8 +306,11 @@ class ListBoundsTest {
         });
         node.loop.runAll();
 
-        assertThat(TestingSimNode.json(answer.take()).path("num_pending").asInt()).isEqualTo(64);
-        assertThat(20_000 * ListRules.LAYOUTS / turns[0]).as("look-ups in a turn").isLessThan(4_096);
+        assertThat(TestingSimNode.json(answer.take()).path("num_pending").asInt())
+                .isEqualTo(64);
+        assertThat(20_000 * ListRules.LAYOUTS / turns[0])
+                .as("look-ups in a turn")
+                .isLessThan(4_096);
     }
 
     @Test
@@ -289,7 +338,8 @@ class ListBoundsTest {
 
         // The test's router compares each message with every subscription.
         long plain = work.of(() -> node.publish("s.key7", "x"));
-        long scheduled = work.of(() -> assertThat(refusal(node.publish("s.key7", "x", schedule))).isEmpty());
+        long scheduled = work.of(
+                () -> assertThat(refusal(node.publish("s.key7", "x", schedule))).isEmpty());
 
         assertThat(scheduled - plain).isLessThan(SUBJECTS / 10);
     }
@@ -298,7 +348,13 @@ class ListBoundsTest {
     void aLongSchedulePatternIsRefused() {
         TestingSimNode node = new TestingSimNode().start();
         node.createStream("S", "\"subjects\":[\"s.>\"],\"allow_msg_schedules\":true");
-        IntFunction<JsonNode> publish = bytes -> node.publish("s.a", "x", "Nats-Schedule", "0" + ",".repeat(bytes - 11) + " * * * * *", "Nats-Schedule-Target", "s.b");
+        IntFunction<JsonNode> publish = bytes -> node.publish(
+                "s.a",
+                "x",
+                "Nats-Schedule",
+                "0" + ",".repeat(bytes - 11) + " * * * * *",
+                "Nats-Schedule-Target",
+                "s.b");
 
         assertThat(refusal(publish.apply(1_024))).isEmpty();
         assertThat(publish.apply(1_025).at("/error/err_code").asInt()).isEqualTo(10189);
@@ -307,12 +363,15 @@ class ListBoundsTest {
     @Test
     void theConsumersOfAStreamShareABoundOnPositionsOfWildcards() {
         TestingSimNode node = node();
-        IntFunction<String> filter = i -> "s." + Integer.toBinaryString(i | 256).replace("0", "a.").replace("1", "*.") + "z";
+        IntFunction<String> filter =
+                i -> "s." + Integer.toBinaryString(i | 256).replace("0", "a.").replace("1", "*.") + "z";
         for (int i = 0; i < 128; i++) {
-            assertThat(refusal(put(node, "S", "c" + i, "\"filter_subject\":\"" + filter.apply(i) + "\""))).isEmpty();
+            assertThat(refusal(put(node, "S", "c" + i, "\"filter_subject\":\"" + filter.apply(i) + "\"")))
+                    .isEmpty();
         }
 
-        assertThat(refusal(putFilters(node, "S", "new", 1, _ -> filter.apply(128)))).contains("maximum allowed is 128");
+        assertThat(refusal(putFilters(node, "S", "new", 1, _ -> filter.apply(128))))
+                .contains("maximum allowed is 128");
         assertThat(refusal(putFilters(node, "S", "known", 1, filter))).isEmpty();
         assertThat(refusal(putFilters(node, "S", "literal", 1, _ -> "s.a"))).isEmpty();
     }
@@ -323,15 +382,20 @@ class ListBoundsTest {
         node.createStream("Q", "\"subjects\":[\"q.>\"],\"retention\":\"workqueue\"");
         putFilters(node, "Q", "one", FILTERS, i -> "q.a.a.a.a.a.other" + i);
 
-        assertThat(refusal(putFilters(node, "Q", "two", 64, i -> mixed("q", i)))).contains("too many comparisons");
-        assertThat(putFilters(node, "Q", "two", FILTERS, i -> "q.*.a.a.a.a.other" + (i + FILTERS - 1)).at("/error/err_code").asInt()).isEqualTo(10100);
+        assertThat(refusal(putFilters(node, "Q", "two", 64, i -> mixed("q", i))))
+                .contains("too many comparisons");
+        assertThat(putFilters(node, "Q", "two", FILTERS, i -> "q.*.a.a.a.a.other" + (i + FILTERS - 1))
+                        .at("/error/err_code")
+                        .asInt())
+                .isEqualTo(10100);
     }
 
     @Test
     void aLargeBodyIsRefusedBeforeItIsRead() {
         String body = "{\"filter\":\"" + "x".repeat(JetStreamJson.MAX_REQUEST_BYTES) + "\"}";
 
-        assertThat(refusal(node().api("STREAM.PURGE.S", body))).contains("request is too large, maximum allowed is 1048576 bytes");
+        assertThat(refusal(node().api("STREAM.PURGE.S", body)))
+                .contains("request is too large, maximum allowed is 1048576 bytes");
     }
 
     @Test
@@ -352,7 +416,10 @@ class ListBoundsTest {
         List<String> pages = new ArrayList<>();
         for (int offset = 0, total = 1; offset < total; ) {
             JsonNode page = node.api(request, "{\"offset\":" + offset + "}");
-            pages.add(page.path(field).valueStream().map(info -> info.at("/config/name").asText()).collect(Collectors.joining(" ")));
+            pages.add(page.path(field)
+                    .valueStream()
+                    .map(info -> info.at("/config/name").asText())
+                    .collect(Collectors.joining(" ")));
             total = page.path("total").asInt();
             offset += page.path("limit").asInt();
         }
@@ -365,19 +432,28 @@ class ListBoundsTest {
         putFilters(node, "S", "c", 2, i -> "s.key" + i);
         StreamLeader stream = node.stream("S");
         ConsumerConfig large = stream.machine().consumer("c").config().toBuilder()
-                .filterSubjects(IntStream.range(0, 2 * FILTERS).mapToObj(i -> "s.key" + i).toList())
+                .filterSubjects(IntStream.range(0, 2 * FILTERS)
+                        .mapToObj(i -> "s.key" + i)
+                        .toList())
                 .build();
-        ByteWriter record = new ByteWriter(512).text("c").text(ConsumerAction.UPDATE.wire()).varint(0).block(JetStreamJson.write(large));
-        node.loop.execute(() -> stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), record.toBytes(), Waiter.NOBODY));
+        ByteWriter record = new ByteWriter(512)
+                .text("c")
+                .text(ConsumerAction.UPDATE.wire())
+                .varint(0)
+                .block(JetStreamJson.write(large));
+        node.loop.execute(
+                () -> stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), record.toBytes(), Waiter.NOBODY));
         node.publish("s.key19999", "x");
         node.checkpoint();
         node.crash();
 
-        JsonNode again = put(node, "S", "c", "\"max_deliver\":3,\"filter_subjects\":" + texts(2 * FILTERS, i -> "s.key" + i));
+        JsonNode again =
+                put(node, "S", "c", "\"max_deliver\":3,\"filter_subjects\":" + texts(2 * FILTERS, i -> "s.key" + i));
 
         assertThat(again.at("/config/max_deliver").asInt()).as(refusal(again)).isEqualTo(3);
         assertThat(node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "").subject()).isEqualTo("s.key19999");
-        assertThat(refusal(putFilters(node, "S", "c", 2 * FILTERS, i -> "s.other" + i))).contains("too many filter subjects");
+        assertThat(refusal(putFilters(node, "S", "c", 2 * FILTERS, i -> "s.other" + i)))
+                .contains("too many filter subjects");
     }
 
     @Test
@@ -390,8 +466,12 @@ class ListBoundsTest {
 
         StreamConfig stored = rules.check(config.apply(4 * SUBJECTS), null, ListRules.BACKUP);
 
-        assertThat(rules.checkUpdate(stored, stored.toBuilder().maxMsgs(5).build()).subjects()).hasSize(4 * SUBJECTS);
-        assertThatThrownBy(() -> rules.checkUpdate(stored, config.apply(2 * SUBJECTS))).hasMessageContaining("too many subjects");
-        assertThatThrownBy(() -> rules.check(config.apply(4 * SUBJECTS + 1), null, ListRules.BACKUP)).hasMessageContaining("too many subjects");
+        assertThat(rules.checkUpdate(stored, stored.toBuilder().maxMsgs(5).build())
+                        .subjects())
+                .hasSize(4 * SUBJECTS);
+        assertThatThrownBy(() -> rules.checkUpdate(stored, config.apply(2 * SUBJECTS)))
+                .hasMessageContaining("too many subjects");
+        assertThatThrownBy(() -> rules.check(config.apply(4 * SUBJECTS + 1), null, ListRules.BACKUP))
+                .hasMessageContaining("too many subjects");
     }
 }

@@ -46,8 +46,8 @@ final class TestingWork implements AutoCloseable {
             Map<String, Long> byMethod = new HashMap<>();
             for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
                 if (!event.getEventType().getName().equals("jdk.MethodTiming")) {
- continue;
-}
+                    continue;
+                }
                 RecordedMethod method = event.getValue("method");
                 byMethod.merge(method.getName() + method.getDescriptor(), event.getLong("invocations"), Math::max);
             }

@@ -34,9 +34,12 @@ class PatternSetTest {
             String subject = of("a", "ab", "b", "", "*", ">");
             boolean expected = patterns.stream().anyMatch(pattern -> Subjects.matches(pattern, subject));
 
-            assertThat(new PatternSet(patterns).matches(subject)).as("%s in %s", subject, patterns).isEqualTo(expected);
+            assertThat(new PatternSet(patterns).matches(subject))
+                    .as("%s in %s", subject, patterns)
+                    .isEqualTo(expected);
             assertThat(SubjectFilter.of(patterns).matches(subject)).isEqualTo(expected);
-            assertThat(patterns).allMatch(one -> one.startsWith(SubjectFilter.of(patterns).literalPrefix()));
+            assertThat(patterns)
+                    .allMatch(one -> one.startsWith(SubjectFilter.of(patterns).literalPrefix()));
         }
     }
 
@@ -64,7 +67,8 @@ class PatternSetTest {
                     .isEqualTo(patterns.stream().anyMatch(one -> Subjects.isSubset(others.getFirst(), one)));
             assertThat(set.overlaps(new PatternSet(others)))
                     .as("%s and %s", others, patterns)
-                    .isEqualTo(patterns.stream().anyMatch(one -> others.stream().anyMatch(its -> Subjects.overlap(one, its))));
+                    .isEqualTo(patterns.stream()
+                            .anyMatch(one -> others.stream().anyMatch(its -> Subjects.overlap(one, its))));
         }
     }
 }

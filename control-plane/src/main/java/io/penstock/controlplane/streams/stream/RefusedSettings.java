@@ -86,7 +86,10 @@ public final class RefusedSettings {
         return switch (code) {
             case 10013, 10105, 10148 -> "name";
             case 10093, 10099, 10100, 10136, 10138, 10139 -> "filter_subjects";
-            case 10012 -> description.contains("filter") && description.startsWith("too many ") ? "filter_subjects" : metadataField(description);
+            case 10012 ->
+                description.contains("filter") && description.startsWith("too many ")
+                        ? "filter_subjects"
+                        : metadataField(description);
             case 10079, 10081, 10112 -> "deliver_subject";
             case 10082, 10121 -> "max_ack_pending";
             case 10084, 10098 -> "ack_policy";

@@ -53,7 +53,20 @@ final class Disturbances {
         this.size = size;
     }
 
-    private String renew(String stream) throws IOException, InterruptedException {
+    Tenant tenant() {
+        return tenant;
+    }
+
+    Selection size() {
+        return size;
+    }
+
+    /** True on the first call for a stream, whose caller then creates it. */
+    boolean isNew(String stream) {
+        return streams.add(stream);
+    }
+
+    String renew(String stream) throws IOException, InterruptedException {
         if (!streams.add(stream)) {
             tenant.ask("STREAM.DELETE." + stream, "");
         }

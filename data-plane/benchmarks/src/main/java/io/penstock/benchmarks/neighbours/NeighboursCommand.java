@@ -27,15 +27,16 @@ import picocli.CommandLine.Option;
         name = "neighbours",
         mixinStandardHelpOptions = true,
         description = {
-            "One node. A quiet account's waits for a PubAck, before and while another account works.",
+            "A quiet account's waits for a PubAck, before and while another account works.",
             "The aim for its longest wait is 20 ms.",
-            "Cases: list-subjects, last-per-subject, purge (1 M subjects each), cold-read (1 GiB), api-flood, api-flood-limited, consumers (10,000), publisher, publisher-limited. The limited cases run on our server only."
+            "Cases: list-subjects, last-per-subject, purge (1 M subjects each), cold-read (1 GiB), api-flood, api-flood-limited, consumers (10,000), publisher, publisher-limited. The limited cases run on our server only.",
+            "With --largest the cases are the largest allowed request of each kind, and the aim is 100 ms."
         })
 public final class NeighboursCommand implements Callable<Integer> {
     /** Work that a server puts off until after its answer counts too. */
     private static final Duration AFTERMATH = Duration.ofMillis(500);
 
-    private record Round(AckProbe.Waits quiet, AckProbe.Waits busy) {}
+    private record Round(AckProbe.Waits quiet, AckProbe.Waits busy, double workMillis) {}
 
     private record Server(Side side, AckProbe probe, Disturbances free, Disturbances limited) {}
 
@@ -51,6 +52,12 @@ public final class NeighboursCommand implements Callable<Integer> {
             defaultValue = "ours,reference",
             description = "ours or reference. Default: both.")
     private List<Side> sides;
+
+    @Option(names = "--largest", description = "Sends the largest allowed request of each kind instead.")
+    private boolean largest;
+
+    @Option(names = "--nodes", defaultValue = "1", description = "Nodes, and replicas of each stream. Default: 1.")
+    private int nodes;
 
     @Option(names = "--fsync", description = "Both servers sync every write to disk. Default: neither does.")
     private boolean fsync;
@@ -71,7 +78,8 @@ public final class NeighboursCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Disturbances.Case> cases = selection.of(Disturbances.CASES, Disturbances.Case::name);
+        List<Disturbances.Case> cases =
+                selection.of(largest ? LargestLists.CASES : Disturbances.CASES, Disturbances.Case::name);
         boolean whole = startAndMeasure(cases, new ArrayList<>());
         print();
         return whole ? 0 : 1;
@@ -88,11 +96,11 @@ public final class NeighboursCommand implements Callable<Integer> {
         String accounts = Tenant.accounts(withLimits ? "rate_limits { " + rateLimits + " }" : "");
         String block = "sync_interval: " + (fsync ? "always" : "\"2m\"") + "\n" + (side == Side.OURS ? jetStream : "");
         try (Cluster cluster =
-                Cluster.start(servers.executable(side), 1, new Node.Settings(block, accounts, Map.of()))) {
+                Cluster.start(servers.executable(side), nodes, new Node.Settings(block, accounts, Map.of()))) {
             Node node = cluster.nodes().getFirst();
-            try (AckProbe probe = AckProbe.start(node, 1);
-                    Tenant loud = new Tenant(node, Tenant.LOUD, 1);
-                    Tenant limited = new Tenant(node, Tenant.LIMITED, 1)) {
+            try (AckProbe probe = AckProbe.start(node, nodes);
+                    Tenant loud = new Tenant(node, Tenant.LOUD, nodes);
+                    Tenant limited = new Tenant(node, Tenant.LIMITED, nodes)) {
                 Period.elapse(selection.seconds(5));
                 probe.suspend();
                 started.add(new Server(
@@ -141,7 +149,7 @@ public final class NeighboursCommand implements Callable<Integer> {
             AckProbe.Waits busy = probe.take();
             rounds.computeIfAbsent(each.name(), _ -> new EnumMap<>(Side.class))
                     .computeIfAbsent(server.side(), _ -> new ArrayList<>())
-                    .add(new Round(quiet, busy));
+                    .add(new Round(quiet, busy, seconds * 1000));
             System.err.printf(
                     "%-18s %-9s longest %,8.1f ms, p99 %,7.2f ms, %d failed; in %.2f s: %s%n",
                     each.name(),
@@ -158,15 +166,16 @@ public final class NeighboursCommand implements Callable<Integer> {
     }
 
     private void print() {
-        System.out.printf("%nThe quiet account's waits in ms: medians of the rounds, and the worst of all.%n");
         System.out.printf(
-                "%-18s %-9s %13s %9s %9s %10s %9s %9s%n",
-                "case", "server", "longest quiet", "busy", "worst", "p99 quiet", "busy", "ratio");
+                "%nThe quiet account's waits in ms: medians of the rounds, and the worst of all. The last column is the time of the loud account's work.%n");
+        System.out.printf(
+                "%-18s %-9s %13s %9s %9s %10s %9s %9s %9s%n",
+                "case", "server", "longest quiet", "busy", "worst", "p99 quiet", "busy", "ratio", "work");
         rounds.forEach((name, bySide) -> bySide.forEach((side, list) -> {
             double quietP99 = median(list, round -> round.quiet().p99Millis());
             double busyP99 = median(list, round -> round.busy().p99Millis());
             System.out.printf(
-                    "%-18s %-9s %,13.1f %,9.1f %,9.1f %,10.2f %,9.2f %9.2f%n",
+                    "%-18s %-9s %,13.1f %,9.1f %,9.1f %,10.2f %,9.2f %9.2f %,9.1f%n",
                     name,
                     Servers.plain(side),
                     median(list, round -> round.quiet().longestMillis()),
@@ -177,7 +186,8 @@ public final class NeighboursCommand implements Callable<Integer> {
                             .orElseThrow(),
                     quietP99,
                     busyP99,
-                    busyP99 / quietP99);
+                    busyP99 / quietP99,
+                    median(list, Round::workMillis));
         }));
     }
 

@@ -212,7 +212,8 @@ public final class RemoteStreams {
 
     /** Whether one of these subjects of a local stream overlaps with a stream that it does not supersede. */
     public synchronized boolean overlaps(StreamConfig local, List<String> subjects, boolean bounded) {
-        return regions.values().stream().anyMatch(streams -> streams.anyOverlapping(subjects, bounded, other -> isRival(local, other)));
+        return regions.values().stream()
+                .anyMatch(streams -> streams.anyOverlapping(subjects, bounded, other -> isRival(local, other)));
     }
 
     private static boolean isRival(StreamConfig local, StreamConfig other) {

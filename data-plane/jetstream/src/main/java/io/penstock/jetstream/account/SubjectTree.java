@@ -83,7 +83,8 @@ public final class SubjectTree {
      * @throws JsException if the comparison takes too many steps
      */
     public boolean overlapsAdded(List<String> subjects, String stream) {
-        List<String> added = subjects.stream().filter(subject -> !holds(subject, stream)).toList();
+        List<String> added =
+                subjects.stream().filter(subject -> !holds(subject, stream)).toList();
         return anyOverlapping(added, true, name -> !name.equals(stream));
     }
 
@@ -168,8 +169,10 @@ public final class SubjectTree {
 
         private void step() {
             if (--left < 0) {
-                throw JsError.STREAM_INVALID_CONFIG.raise("too many comparisons with the subjects of the account's other"
-                        + " streams, maximum allowed is " + MAX_STEPS + ": use fewer wildcards or a common first token");
+                throw JsError.STREAM_INVALID_CONFIG.raise(
+                        "too many comparisons with the subjects of the account's other"
+                                + " streams, maximum allowed is " + MAX_STEPS
+                                + ": use fewer wildcards or a common first token");
             }
         }
     }

@@ -48,8 +48,12 @@ public enum ListRules {
                 c -> c.filterSubject().isEmpty() ? c.filterSubjects() : List.of(c.filterSubject());
         refuseConsumer(patterns(ListBound.FILTER_SUBJECTS, changed(config, stored, filters)));
         refuseConsumer(subjects(changed(config, stored, c -> List.of(c.deliverSubject()))));
-        refuseConsumer(count(ListBound.BACKOFF, changed(config, stored, ConsumerConfig::backoff).size()));
-        refuseConsumer(count(ListBound.PRIORITY_GROUPS, changed(config, stored, ConsumerConfig::priorityGroups).size()));
+        refuseConsumer(count(
+                ListBound.BACKOFF,
+                changed(config, stored, ConsumerConfig::backoff).size()));
+        refuseConsumer(count(
+                ListBound.PRIORITY_GROUPS,
+                changed(config, stored, ConsumerConfig::priorityGroups).size()));
         refuseConsumer(metadata(config.metadata(), stored == null ? Map.of() : stored.metadata()));
     }
 
@@ -64,8 +68,14 @@ public enum ListRules {
         for (StreamSource source : origins(config)) {
             if (!had.contains(Source.keyOf(source))) {
                 // Each filter becomes one of a consumer on the origin.
-                refuse(patterns(ListBound.TRANSFORMS, source.subjectTransforms().stream().map(SubjectTransformConfig::src).toList()));
-                refuse(subjects(source.subjectTransforms().stream().map(SubjectTransformConfig::dest).toList()));
+                refuse(patterns(
+                        ListBound.TRANSFORMS,
+                        source.subjectTransforms().stream()
+                                .map(SubjectTransformConfig::src)
+                                .toList()));
+                refuse(subjects(source.subjectTransforms().stream()
+                        .map(SubjectTransformConfig::dest)
+                        .toList()));
                 refuse(subjects(List.of(source.filterSubject())));
             }
         }
@@ -73,7 +83,8 @@ public enum ListRules {
 
     /** For a request to step down. */
     public static void checkTags(Placement placement) {
-        refuse(REQUEST.count(ListBound.TAGS, placement == null ? 0 : placement.tags().size()));
+        refuse(REQUEST.count(
+                ListBound.TAGS, placement == null ? 0 : placement.tags().size()));
     }
 
     private static void refuseConsumer(String refusal) {
@@ -108,7 +119,8 @@ public enum ListRules {
     private static List<String> mappings(StreamConfig config) {
         List<String> patterns = new ArrayList<>();
         if (config.subjectTransform() != null) {
-            patterns.addAll(List.of(config.subjectTransform().src(), config.subjectTransform().dest()));
+            patterns.addAll(List.of(
+                    config.subjectTransform().src(), config.subjectTransform().dest()));
         }
         if (config.republish() != null) {
             patterns.addAll(List.of(config.republish().src(), config.republish().dest()));

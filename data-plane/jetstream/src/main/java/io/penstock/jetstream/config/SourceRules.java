@@ -230,13 +230,20 @@ final class SourceRules {
 
     /** The subjects of local origins that could overlap with a prefixed copy of themselves. */
     private Set<String> originSubjects(int prefixes) {
-        long subjects = origins.values().stream().mapToLong(origin -> origin.subjects().size()).sum();
+        long subjects = origins.values().stream()
+                .mapToLong(origin -> origin.subjects().size())
+                .sum();
         Set<String> found = new TreeSet<>();
         if (subjects <= MAX_PREFIX_COMPARISONS) {
-            origins.values().forEach(origin -> origin.subjects().stream().filter(Subjects::endsInFullWildcard).forEach(found::add));
+            origins.values()
+                    .forEach(origin -> origin.subjects().stream()
+                            .filter(Subjects::endsInFullWildcard)
+                            .forEach(found::add));
         }
         if (Math.max(subjects, (long) prefixes * found.size()) > MAX_PREFIX_COMPARISONS) {
-            throw JsError.STREAM_INVALID_CONFIG.raise("too many pairs of a deliver prefix and a subject of a local origin, maximum allowed is " + MAX_PREFIX_COMPARISONS);
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "too many pairs of a deliver prefix and a subject of a local origin, maximum allowed is "
+                            + MAX_PREFIX_COMPARISONS);
         }
         return found;
     }

@@ -320,14 +320,18 @@ public final class StreamConfigRules {
         List<String> subjects = c.subjects().stream().map(Subjects::fromUtf8).toList();
         PatternSet.Pair overlap = stored != null && stored.subjects().equals(c.subjects())
                 ? null
-                : new PatternSet(subjects.stream().filter(Subjects::isValidPattern).toList()).firstOverlap();
+                : new PatternSet(subjects.stream()
+                                .filter(Subjects::isValidPattern)
+                                .toList())
+                        .firstOverlap();
         for (String subject : subjects) {
             if (!Subjects.isValidPattern(subject)) {
                 throw invalid("invalid subject");
             }
             reserved(c, subject);
             if (overlap != null && subject.equals(overlap.first())) {
-                throw invalid("subject \"" + Subjects.toUtf8(subject) + "\" overlaps with \"" + Subjects.toUtf8(overlap.second()) + "\"");
+                throw invalid("subject \"" + Subjects.toUtf8(subject) + "\" overlaps with \""
+                        + Subjects.toUtf8(overlap.second()) + "\"");
             }
         }
         return c;

@@ -151,7 +151,12 @@ record Diagnosis(
         boolean onlyOwn = stream.subjectTransform() == null
                 && stream.sources().isEmpty()
                 && !stream.subjects().isEmpty();
-        return onlyOwn && !live.filter().asSet().overlaps(new PatternSet(stream.subjects().stream().map(Subjects::fromUtf8).toList()));
+        return onlyOwn
+                && !live.filter()
+                        .asSet()
+                        .overlaps(new PatternSet(stream.subjects().stream()
+                                .map(Subjects::fromUtf8)
+                                .toList()));
     }
 
     private ConsumerStatus.Pending pending(PendingSet.Entry entry) {

@@ -232,7 +232,8 @@ public final class RequestRouter {
 
     /** Counts a request as waiting for the log, until the returned action answers it. */
     private Runnable waiting(ApiCall call) {
-        int cost = (ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST) + call.body().length / BYTES_PER_COST;
+        int cost =
+                (ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST) + call.body().length / BYTES_PER_COST;
         int resent = isResent(call) ? 1 : 0;
         waitingCost += cost;
         waitingResent += resent;

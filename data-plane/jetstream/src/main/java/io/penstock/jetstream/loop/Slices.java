@@ -34,7 +34,8 @@ public final class Slices {
     }
 
     /** The same where an item may count for several. */
-    public static <T> boolean step(Iterator<T> items, int slice, ToIntFunction<T> weight, Consumer<T> action, Runnable done) {
+    public static <T> boolean step(
+            Iterator<T> items, int slice, ToIntFunction<T> weight, Consumer<T> action, Runnable done) {
         for (long spent = 0; spent < slice && items.hasNext(); ) {
             T item = items.next();
             spent += weight.applyAsInt(item);

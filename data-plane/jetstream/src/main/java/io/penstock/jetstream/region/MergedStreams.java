@@ -52,9 +52,20 @@ final class MergedStreams {
 
     /** Collects a slice. At the end it runs {@code done} and answers false. */
     boolean step(Runnable done) {
-        return Slices.step(local, Slices.ITEMS, config -> StreamPage.weight(config, subject), config -> add(own, config), () -> {})
+        return Slices.step(
+                        local,
+                        Slices.ITEMS,
+                        config -> StreamPage.weight(config, subject),
+                        config -> add(own, config),
+                        () -> {})
                 || Slices.step(
-                        remote, Slices.ITEMS, named -> named.stream().mapToInt(one -> StreamPage.weight(one.config(), subject)).sum(), named -> named.forEach(one -> add(one.region(), one.config())), done);
+                        remote,
+                        Slices.ITEMS,
+                        named -> named.stream()
+                                .mapToInt(one -> StreamPage.weight(one.config(), subject))
+                                .sum(),
+                        named -> named.forEach(one -> add(one.region(), one.config())),
+                        done);
     }
 
     private void add(String region, StreamConfig config) {

@@ -131,7 +131,8 @@ final class RegionChanges {
     private static StreamConfig read(ApiCall call, String name, boolean restores) {
         try {
             StreamConfig config = restores
-                    ? JetStreamJson.readBackup(call.body(), Restore.class, false).config()
+                    ? JetStreamJson.readBackup(call.body(), Restore.class, false)
+                            .config()
                     : StreamAdmission.readCreate(call, name).config();
             if (config == null) {
                 return null;

@@ -348,7 +348,8 @@ final class StreamMessages {
     /** Whether a subject is among those of the configuration. */
     boolean takes(String subject) {
         if (subjects == null) {
-            subjects = new PatternSet(config.subjects().stream().map(Subjects::fromUtf8).toList());
+            subjects = new PatternSet(
+                    config.subjects().stream().map(Subjects::fromUtf8).toList());
         }
         return subjects.matches(subject);
     }

@@ -290,9 +290,11 @@ final class PublishPipeline {
 
     /** Every replica would parse the pattern, so a long one is overwritten with one that fails at once. */
     private static void maskLongPattern(PublishCommand command) {
-        String pattern = Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN);
+        String pattern =
+                Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN);
         if (pattern != null && pattern.length() > Schedule.MAX_PATTERN_BYTES) {
-            HeaderEdits.fillValue(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN, '?');
+            HeaderEdits.fillValue(
+                    command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN, '?');
         }
     }
 

@@ -66,7 +66,8 @@ class SubjectTreeTest {
         SubjectTree tree = new SubjectTree();
         IntStream.range(0, 260_000).forEach(i -> tree.add("t" + i + ".a", "many"));
 
-        assertThatThrownBy(() -> tree.overlapsAdded(List.of("*.b"), "new")).hasMessageContaining("too many comparisons");
+        assertThatThrownBy(() -> tree.overlapsAdded(List.of("*.b"), "new"))
+                .hasMessageContaining("too many comparisons");
         assertThat(tree.overlapsAdded(List.of("t7.*"), "new")).isTrue();
         tree.add("*.b", "new");
         assertThat(tree.overlapsAdded(List.of("*.b", "u.c"), "new")).isFalse();

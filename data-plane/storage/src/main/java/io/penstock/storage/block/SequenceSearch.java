@@ -95,7 +95,10 @@ final class SequenceSearch {
             return null;
         }
         List<Subject> found = new ArrayList<>();
-        long entries = Math.clamp(sequences / MESSAGES_PER_ENTRY, SUBJECTS_ASKED, Math.max(SUBJECTS_ASKED, ENTRIES_ASKED / filter.cost()));
+        long entries = Math.clamp(
+                sequences / MESSAGES_PER_ENTRY,
+                SUBJECTS_ASKED,
+                Math.max(SUBJECTS_ASKED, ENTRIES_ASKED / filter.cost()));
         String rest = subjects.page(
                 filter,
                 "",
@@ -243,7 +246,8 @@ final class SequenceSearch {
         if (filter.isAll()) {
             return blocks.liveBetween(from, to);
         }
-        return countBySubjects(filter, from, to, false, filter.isLiteral() ? ENTRIES_ASKED : ENTRIES_ASKED / filter.cost());
+        return countBySubjects(
+                filter, from, to, false, filter.isLiteral() ? ENTRIES_ASKED : ENTRIES_ASKED / filter.cost());
     }
 
     private long countBySubjects(SubjectFilter filter, long from, long to, boolean lastOnly, long entries) {

@@ -230,7 +230,9 @@ public final class SubjectIndex {
         long left = mostScanned;
         List<String> names = filter.sorted();
         int found = Collections.binarySearch(names, firstName(prefix, after));
-        for (int i = found < 0 ? -found - 1 : found; i < names.size() && names.get(i).startsWith(prefix); i++) {
+        for (int i = found < 0 ? -found - 1 : found;
+                i < names.size() && names.get(i).startsWith(prefix);
+                i++) {
             Subject subject = get(names.get(i));
             if ((subject != null && !visitor.test(subject)) || --left <= 0) {
                 return names.get(i);

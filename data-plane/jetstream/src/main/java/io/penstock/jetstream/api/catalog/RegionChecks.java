@@ -61,7 +61,9 @@ public final class RegionChecks {
         }
         // A stream that has a conflict, or has lost some subjects to a plain mirror, can still be changed.
         Set<String> had = new HashSet<>(before == null ? List.of() : before.subjects());
-        List<String> added = config.subjects().stream().filter(subject -> !had.contains(subject)).toList();
+        List<String> added = config.subjects().stream()
+                .filter(subject -> !had.contains(subject))
+                .toList();
         StreamAdmission.checkOverlap(remote.overlaps(config, added, true));
     }
 

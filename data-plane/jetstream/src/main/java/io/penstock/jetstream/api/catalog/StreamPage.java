@@ -63,7 +63,8 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         };
         Runnable end =
                 () -> done.accept(new StreamPage<>(total[0], Pages.from(request.offset(), total[0]), shown[0], page));
-        BooleanSupplier step = () -> Slices.step(streams, SLICE, stream -> weight(config.apply(stream), subject), visit, end);
+        BooleanSupplier step =
+                () -> Slices.step(streams, SLICE, stream -> weight(config.apply(stream), subject), visit, end);
         if (step.getAsBoolean()) {
             call.account().context().inSlices(step);
         }

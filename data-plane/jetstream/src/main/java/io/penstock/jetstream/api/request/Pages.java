@@ -22,7 +22,10 @@ public final class Pages {
 
     /** About what the lists of a configuration take in an info. */
     public static long bytes(ConsumerConfig config) {
-        return bytes(config.filterSubjects()) + bytes(config.metadata()) + bytes(config.priorityGroups()) + (long) ENTRY_BYTES * config.backoff().size();
+        return bytes(config.filterSubjects())
+                + bytes(config.metadata())
+                + bytes(config.priorityGroups())
+                + (long) ENTRY_BYTES * config.backoff().size();
     }
 
     public static long bytes(StreamConfig config) {

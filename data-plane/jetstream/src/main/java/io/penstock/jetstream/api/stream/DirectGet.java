@@ -189,7 +189,9 @@ public final class DirectGet {
             DirectReply.status(call, "408 Bad Request", "");
             return null;
         }
-        String refusal = request.multiLast().isEmpty() ? null : ListRules.REQUEST.patterns(ListBound.MULTI_LAST, request.multiLast());
+        String refusal = request.multiLast().isEmpty()
+                ? null
+                : ListRules.REQUEST.patterns(ListBound.MULTI_LAST, request.multiLast());
         if (refusal != null) {
             DirectReply.status(call, "408 Bad Request: " + refusal, "");
             return null;

@@ -160,7 +160,8 @@ public final class FolderRestores {
     static boolean hasTakenSubject(HostedAccount account, StreamConfig config) {
         RemoteStreams remote = account.context().remote();
         return config.subjects().stream()
-                .anyMatch(subject -> account.host().hosts().catalog().streamFor(account.name(), subject) != null)
-                        || remote.overlaps(config, config.subjects(), false);
+                        .anyMatch(
+                                subject -> account.host().hosts().catalog().streamFor(account.name(), subject) != null)
+                || remote.overlaps(config, config.subjects(), false);
     }
 }

@@ -89,7 +89,9 @@ public final class FilterIndex<V> {
         for (var group : byLayout.entrySet()) {
             if (size > FEW) {
                 String pattern = group.getKey().project(subject);
-                if (pattern != null && !restBeginsEmpty(group.getKey(), subject) && anyWith(group.getValue(), pattern, test)) {
+                if (pattern != null
+                        && !restBeginsEmpty(group.getKey(), subject)
+                        && anyWith(group.getValue(), pattern, test)) {
                     return true;
                 }
                 continue;
@@ -132,7 +134,9 @@ public final class FilterIndex<V> {
         long cost = (long) filter.patterns().size() * byLayout.size();
         for (WildcardLayout own : filter.asSet().byLayout().keySet()) {
             for (var stored : byLayout.entrySet()) {
-                cost += own.join(stored.getKey()).equals(stored.getKey()) ? 0 : stored.getValue().size();
+                cost += own.join(stored.getKey()).equals(stored.getKey())
+                        ? 0
+                        : stored.getValue().size();
             }
         }
         return cost;

@@ -125,7 +125,8 @@ class TablesTest {
             patterns.add(subject(true));
             index.put(SubjectFilter.of(patterns.getLast()), id, id);
             String literal = subject(false);
-            List<String> asked = Stream.generate(() -> subject(true)).limit(1 + id % 12).toList();
+            List<String> asked =
+                    Stream.generate(() -> subject(true)).limit(1 + id % 12).toList();
             List<Integer> matching = new ArrayList<>();
             List<Integer> overlapping = new ArrayList<>();
             index.anyMatching(literal, found -> !matching.add(found));
