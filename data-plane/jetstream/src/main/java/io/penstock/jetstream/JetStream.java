@@ -529,7 +529,8 @@ public final class JetStream implements AutoCloseable {
             List<String> subjects = stream.sources().isEmpty() ? stream.subjects() : List.of(">");
             return new StreamSubjects(
                     Subjects.fromUtf8(stream.name()),
-                    subjects.stream().map(Subjects::fromUtf8).toList());
+                    subjects.stream().map(Subjects::fromUtf8).toList(),
+                    !stream.noAck());
         }
 
         @Override

@@ -31,7 +31,7 @@ class FailoverAnswersTest extends TestingFailover {
 
         westRegion.start();
         List<Message> pushed = west.subscribe("to");
-        assertThat(west.request("s.a", "2").status()).startsWith("503");
+        assertThat(west.request("s.a", "2").isNotTaken()).isTrue();
         publish(west, 2, 2);
         settle();
         assertThat(east.messages("M")).isEqualTo(2);
@@ -185,7 +185,7 @@ class FailoverAnswersTest extends TestingFailover {
         failOver();
         publish(west, 1, 1);
         regions.gateways.heal();
-        assertThat(west.request("s.a", "2").status()).startsWith("503");
+        assertThat(west.request("s.a", "2").isNotTaken()).isTrue();
         publish(west, 2, 2);
         assertThat(payloads(westRegion, "S")).containsExactly("1");
         assertThat(payloads(eastRegion, "M")).containsExactly("2");

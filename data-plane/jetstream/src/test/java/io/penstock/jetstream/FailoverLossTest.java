@@ -246,7 +246,7 @@ class FailoverLossTest extends TestingFailover {
         regions.gateways.silent.clear();
         regions.run(6 * SECOND);
         assertThat(payloads(westRegion, "S")).isEqualTo(promoted ? List.of() : List.of("1", "2"));
-        assertThat(answers).map(answer -> answer.status().startsWith("503")).containsExactly(promoted);
+        assertThat(answers).map(Message::isNotTaken).containsExactly(promoted);
     }
 
     @ParameterizedTest

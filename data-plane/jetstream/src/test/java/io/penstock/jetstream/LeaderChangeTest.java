@@ -65,7 +65,7 @@ class LeaderChangeTest {
         nodes.cluster.run(5 * SECOND);
         nodes.cluster.heal();
         nodes.cluster.runUntil(() -> !first.engine.leading(), 20 * SECOND);
-        assertThat(notTaken.await(SECOND).status()).isEqualTo("503");
+        assertThat(notTaken.await(SECOND).isNotTaken()).isTrue();
         assertThat(unknown.messages).isEmpty();
         publish(5, 10);
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(10);

@@ -125,6 +125,34 @@ class RequestTakeoverTest {
     }
 
     @Test
+    void answersOnlyThePurgeOfOneUploadThatAKilledLeaderMissed() {
+        cluster.api("STREAM.CREATE.OBJ_B", "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"],\"num_replicas\":3}");
+        cluster.nodes.run(SECOND);
+        cluster.store("$O.B.C.old");
+        cluster.store("$O.B.C.new");
+        cluster.crash(cluster.leader("OBJ_B"), false);
+        List<Message> upload = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.old\"}");
+        List<Message> all = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.*\"}");
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(upload).singleElement().matches(answer -> answer.payload().contains("\"purged\":1"));
+        assertThat(all).isEmpty();
+    }
+
+    @Test
+    void answersThePurgeOfAnUploadAgainThatALeaderGotLongBeforeItWasKilled() {
+        cluster.api("STREAM.CREATE.OBJ_B", "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"],\"num_replicas\":3}");
+        cluster.nodes.run(SECOND);
+        List<Message> upload = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.old\"}");
+        cluster.nodes.run(8 * SECOND);
+        upload.clear();
+        cluster.crash(cluster.leader("OBJ_B"), false);
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(upload).singleElement().matches(answer -> answer.payload().contains("\"success\":true"));
+    }
+
+    @Test
     void createsNoOtherConsumerThatAKilledLeaderMayHaveCreated() {
         createConsumer(".deleted", "'num_replicas':1");
         cluster.nodes.run(SECOND / 50);

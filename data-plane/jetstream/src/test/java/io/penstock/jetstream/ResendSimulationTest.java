@@ -161,7 +161,9 @@ class ResendSimulationTest {
         for (int i = 0; i < 4; i++) {
             fault(3000 + cluster.nodes.random().nextInt(5000));
         }
+        run(15_000, false);
         assertAnswersAreTrue();
+        assertThat(senders).flatMap(each -> each.sent).allMatch(one -> one.answers.size() == 1, "has an answer");
         assertThat(senders).allMatch(each -> each.foundLost == 0);
     }
 
@@ -233,7 +235,7 @@ class ResendSimulationTest {
             long last = 0;
             for (TestingSender.Sent one : each.sent) {
                 Long sequence = stored.get(new String(one.message.payload(), StandardCharsets.UTF_8));
-                assertThat(one.answers).hasSizeLessThan(2).isSubsetOf(sequence == null ? "503" : ack(sequence));
+                assertThat(one.answers).hasSizeLessThan(2).isSubsetOf(TestingSender.UNCONFIRMED, sequence == null ? TestingSender.REFUSED : ack(sequence));
                 if (sequence != null) {
                     assertThat(sequence).isGreaterThan(last);
                     last = sequence;
@@ -476,8 +478,8 @@ class ResendSimulationTest {
         run(3500, false);
         assertThat(first.answers).isEmpty();
         run(520, false);
-        assertThat(first.answers).containsExactly("503");
-        assertThat(sender.publish("b").answers).containsExactly("503");
+        assertThat(first.answers).containsExactly(TestingSender.REFUSED);
+        assertThat(sender.publish("b").answers).containsExactly(TestingSender.REFUSED);
         assertThat(sender.held).isZero();
     }
 

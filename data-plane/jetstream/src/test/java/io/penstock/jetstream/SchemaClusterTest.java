@@ -86,7 +86,7 @@ class SchemaClusterTest {
 
         nodes.moveLeader(nodes.follower());
         nodes.cluster.run(20 * SECOND);
-        assertThat(acks.messages).extracting(TestingSimNode.Message::status).containsExactly("503");
+        assertThat(acks.messages).extracting(TestingSimNode.Message::isNotTaken).containsExactly(true);
         assertThat(Stored.payloads(nodes.stream("S"))).isEmpty();
     }
 
@@ -103,7 +103,7 @@ class SchemaClusterTest {
         List<TestingSimNode.Message> answers = west.send("s.a", "1");
         east.send("$JS.API.STREAM.PROMOTE.M", "");
         regions.run(10 * SECOND);
-        assertThat(answers).extracting(TestingSimNode.Message::status).containsExactly("503");
+        assertThat(answers).extracting(TestingSimNode.Message::isNotTaken).containsExactly(true);
 
         regions.get(1).loops.schemaDelayNanos = 0;
         east.ok("STREAM.DELETE.M", "");

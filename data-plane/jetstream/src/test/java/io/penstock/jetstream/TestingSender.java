@@ -16,6 +16,9 @@ import java.util.function.Consumer;
 
 /** A node's real {@link RequestQueue} for the stream S, with simulated routes that delay, keep order and can break. */
 final class TestingSender {
+    static final String REFUSED = "refused";
+    static final String UNCONFIRMED = "unconfirmed";
+
     /** One request and what its client heard. */
     final class Sent extends OpenRequest {
         final TestingMessage message;
@@ -52,12 +55,25 @@ final class TestingSender {
 
         @Override
         protected void refuse() {
-            answers.add("503");
+            answers.add(REFUSED);
+        }
+
+        @Override
+        protected boolean awaitsAck() {
+            return !message.subject().startsWith("$JS.");
+        }
+
+        @Override
+        protected void giveUp() {
+            if (awaitsAck()) {
+                answers.add(UNCONFIRMED);
+            }
         }
 
         @Override
         protected void answer(byte[] headers, byte[] payload) {
-            answers.add(payload.length == 0 ? "503" : new String(payload, StandardCharsets.UTF_8));
+            String text = new String(payload, StandardCharsets.UTF_8);
+            answers.add(text.contains("\"err_code\":10008") ? REFUSED : text);
         }
     }
 

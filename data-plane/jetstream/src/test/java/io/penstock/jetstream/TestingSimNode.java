@@ -61,6 +61,11 @@ final class TestingSimNode {
             return first.length() > 9 ? first.substring(9) : "";
         }
 
+        /** Whether it tells a publisher that no leader took the message, without a status that a library would retry. */
+        boolean isNotTaken() {
+            return headers.isEmpty() && payload.contains("\"err_code\":10008");
+        }
+
         String header(String name) {
             int at = headers.indexOf("\n" + name + ":");
             return at < 0

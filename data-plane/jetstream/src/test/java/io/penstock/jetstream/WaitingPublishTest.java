@@ -114,7 +114,7 @@ class WaitingPublishTest {
 
         logIsBehind = false;
         regions.run(SECOND);
-        assertThat(answers).extracting(TestingSimNode.Message::status).containsExactly("503");
+        assertThat(answers).extracting(TestingSimNode.Message::isNotTaken).containsExactly(true);
     }
 
     @Test

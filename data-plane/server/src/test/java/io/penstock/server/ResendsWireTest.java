@@ -172,7 +172,8 @@ class ResendsWireTest {
             Subscription answers = edge.subscribe("answer");
             TestingSites.await("no responders", () -> {
                 edge.publish("edge.x", "answer", bytes(""));
-                return answers.nextMessage(Duration.ofMillis(100)).getStatus().isNoResponders();
+                Message answer = answers.nextMessage(Duration.ofMillis(100));
+                return answer != null && answer.isStatusMessage() && answer.getStatus().isNoResponders();
             });
         }
     }

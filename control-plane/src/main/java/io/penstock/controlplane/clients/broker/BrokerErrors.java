@@ -87,6 +87,7 @@ final class BrokerErrors {
                 noRoom(said, "Choose a number of replicas for which the account has a tier, or add that tier.");
             case 19030 -> of(ErrorCode.STATE_CONFLICT, "The broker says: " + said + ".");
             case 19004, 19008, 19031 -> of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ".");
+            case 19050 -> of(ErrorCode.BROKER_TIMEOUT, "The broker says: " + said + ".");
             case 10039 -> of(ErrorCode.UNAVAILABLE, "JetStream is off for this account.");
             case 10008, 10076 -> of(ErrorCode.UNAVAILABLE, "The broker is not ready. Try again in a moment.");
             case 10118 -> of(ErrorCode.UNAVAILABLE, "The stream is offline. Try again when one of its nodes is back.");

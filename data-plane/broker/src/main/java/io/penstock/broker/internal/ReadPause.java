@@ -6,7 +6,7 @@ import java.time.Duration;
 @FunctionalInterface
 public interface ReadPause {
 
-    /** A pause ends by itself after this time, because the connection also carries acknowledgements and PONGs. */
+    /** A stream's pause ends by itself after this time, because the connection also carries acknowledgements and PONGs. */
     Duration LONGEST = Duration.ofSeconds(1);
 
     /** The result for a publisher that cannot be paused. */

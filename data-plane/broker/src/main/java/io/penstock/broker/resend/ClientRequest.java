@@ -6,8 +6,10 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.AnswerBatch;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.PublishFailure;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.pull.PullTicket;
+import io.penstock.broker.routing.AbsentStreams;
 import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.LeaderRouter;
@@ -50,8 +52,11 @@ final class ClientRequest extends OpenRequest {
     /** Whether a subscriber, an import or another site got it, and may answer. */
     volatile boolean reachedOthers;
 
+    /** Whether it is another account's or a stream's message, whose publisher does not wait for this stream. */
+    boolean isCopy;
+
     ClientRequest(StreamSender sender, Envelope message, RequestId.Kind kind, Policy policy) {
-        super(kind, policy, bytesOf(message));
+        super(kind, policy, bytesOf(message) - (policy == Policy.UNKEPT ? message.content().length() : 0));
         this.sender = sender;
         this.origin = message.source();
         this.account = message.account();
@@ -59,8 +64,8 @@ final class ClientRequest extends OpenRequest {
         this.untrustedReply = message.hasUntrustedReply();
         this.subject = message.route();
         this.reply = message.reply();
-        this.headers = message.headers();
-        this.payload = message.payload();
+        this.headers = policy == Policy.UNKEPT ? AnswerBatch.NOTHING : message.headers();
+        this.payload = policy == Policy.UNKEPT ? AnswerBatch.NOTHING : message.payload();
         this.pull = message.pull();
     }
 
@@ -157,6 +162,10 @@ final class ClientRequest extends OpenRequest {
 
     @Override
     protected void route() {
+        if (policy == Policy.UNKEPT) {
+            refuse();
+            return;
+        }
         withEnvelope(message -> {
             if (pull != null) {
                 pull.sent(null);
@@ -169,7 +178,7 @@ final class ClientRequest extends OpenRequest {
 
     /** Nobody takes it. On the sender's thread. */
     void refuse(Envelope message) {
-        if (!reachedOthers && (pull == null || ((Origin.Client) origin).client().pullUnrouted(message))) {
+        if (pull == null || (!reachedOthers && ((Origin.Client) origin).client().pullUnrouted(message))) {
             refuse();
         }
     }
@@ -208,8 +217,32 @@ final class ClientRequest extends OpenRequest {
     }
 
     @Override
+    protected boolean awaitsAck() {
+        return policy != Policy.UNNUMBERED && hasWaitingPublisher();
+    }
+
+    private boolean hasWaitingPublisher() {
+        return kind == RequestId.Kind.PUBLISH && reply != null && !isCopy;
+    }
+
+    @Override
+    protected void giveUp() {
+        fail(PublishFailure.UNCONFIRMED);
+    }
+
+    /** Returns false if it is no publish whose client waits. Any thread. */
+    boolean fail(PublishFailure failure) {
+        if (hasWaitingPublisher()) {
+            failure.send(account.internalClient(ConnectionKind.JETSTREAM), reply);
+        }
+        return hasWaitingPublisher();
+    }
+
+    @Override
     protected void refuse() {
-        if (reply != null && !reachedOthers) {
+        if (hasWaitingPublisher() && AbsentStreams.wouldAnswer(account, subject)) {
+            fail(PublishFailure.NOT_TAKEN);
+        } else if (reply != null && !reachedOthers) {
             account.internalClient(ConnectionKind.JETSTREAM).noResponders(subject, reply);
         }
     }

@@ -10,6 +10,8 @@ public abstract class OpenRequest {
         REPEATABLE,
         /** It is resent only if no leader can have taken it. */
         AT_MOST_ONCE,
+        /** There is no memory for its payload, so it is sent at once or not at all. */
+        UNKEPT,
         /** It waits for its turn, and then takes ordinary routing. */
         UNNUMBERED
     }
@@ -20,6 +22,7 @@ public abstract class OpenRequest {
     int bytes;
     long number;
     long addedAt;
+    long abandonedAt;
 
     /** The attempt in which it was last sent. */
     long attempt;
@@ -53,6 +56,14 @@ public abstract class OpenRequest {
     protected int dropPayload() {
         return 0;
     }
+
+    /** Whether it is a publish whose client waits for the stream's answer. */
+    protected boolean awaitsAck() {
+        return false;
+    }
+
+    /** Tells a client that {@link #awaitsAck} that the outcome is unknown. Any thread. */
+    protected void giveUp() {}
 
     /** Tells the client that nobody took it. Any thread. */
     protected abstract void refuse();

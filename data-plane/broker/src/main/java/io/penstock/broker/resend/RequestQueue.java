@@ -93,7 +93,7 @@ public final class RequestQueue {
     /** Those of them that this attempt has not sent. */
     private final ArrayDeque<OpenRequest> unsent = new ArrayDeque<>();
 
-    /** Requests that will not be resent, but whose answer may still come. */
+    /** Requests that will not be resent, but whose answer may still come for a while. */
     private final SequencedMap<Long, OpenRequest> abandoned = new LinkedHashMap<>();
 
     /** Requests on whose subject the leader does not listen. */
@@ -268,8 +268,7 @@ public final class RequestQueue {
         synchronized (this) {
             unwanted.forEach(request -> work.add(request::route));
             unwanted.clear();
-            forgetOld(open, now);
-            forgetOld(abandoned, now);
+            forgetOld(work, now);
             reportIfLost(work, now);
             resendAfterSilence(now);
             if (!unsent.isEmpty() && waitingSince == NEVER) {
@@ -277,7 +276,7 @@ public final class RequestQueue {
             }
             if (!unsent.isEmpty() && now - waitingSince >= ClusterTimeouts.REQUEST_WAIT_NANOS) {
                 timedOutAt = now;
-                closeAll(work);
+                closeAll(work, true, now);
             } else {
                 sendUnsent(work, now);
             }
@@ -326,10 +325,18 @@ public final class RequestQueue {
         }
     }
 
-    private void forgetOld(SequencedMap<Long, OpenRequest> requests, long now) {
-        while (!requests.isEmpty() && now - oldest(requests).addedAt > MAX_AGE_NANOS) {
-            forget(oldest(requests));
+    private void forgetOld(List<Runnable> work, long now) {
+        while (!open.isEmpty() && now - oldest(open).addedAt > MAX_AGE_NANOS) {
+            giveUp(oldest(open), work);
         }
+        while (!abandoned.isEmpty() && now - oldest(abandoned).abandonedAt >= ClusterTimeouts.REQUEST_WAIT_NANOS) {
+            giveUp(oldest(abandoned), work);
+        }
+    }
+
+    private void giveUp(OpenRequest request, List<Runnable> work) {
+        forget(request);
+        work.add(request::giveUp);
     }
 
     private static OpenRequest oldest(SequencedMap<Long, OpenRequest> requests) {
@@ -354,8 +361,11 @@ public final class RequestQueue {
                 endWait();
                 forget(request);
                 work.add(request::route);
-            } else if (request.policy == Policy.AT_MOST_ONCE && request.copies > 0) {
-                abandon(request);
+            } else if (request.policy != Policy.REPEATABLE && request.copies > 0) {
+                abandon(request, now);
+            } else if (request.policy == Policy.UNKEPT) {
+                forget(request);
+                work.add(request::refuse);
             } else {
                 RequestId id = transmit(request, now);
                 work.add(() -> request.send(id));
@@ -379,22 +389,26 @@ public final class RequestQueue {
                 }
                 return true;
             }
-            closeAll(work);
+            closeAll(work, mayReturn, now);
             release(work);
         }
         work.forEach(Runnable::run);
         return false;
     }
 
-    /** A request that a leader may have taken gets no refusal, because its client would then repeat it. */
-    private void closeAll(List<Runnable> work) {
+    /**
+     * A request that a leader may have taken gets no refusal, because its client would then repeat it.
+     *
+     * @param streamStays whether a publish fails here, since a hung leader's subscription would swallow it
+     */
+    private void closeAll(List<Runnable> work, boolean streamStays, long now) {
         while (!open.isEmpty()) {
             OpenRequest request = oldest(open);
             if (request.copies > 0) {
-                abandon(request);
+                abandon(request, now);
             } else {
                 forget(request);
-                work.add(request::route);
+                work.add(streamStays && request.awaitsAck() ? request::refuse : request::route);
             }
         }
         rewind();
@@ -427,7 +441,12 @@ public final class RequestQueue {
                     work.add(() -> request.answer(answer.headers(), answer.payload()));
                 }
             }
-            case DONE -> complete(request, now);
+            case DONE -> {
+                complete(request, now);
+                if (request.awaitsAck()) {
+                    work.add(request::giveUp);
+                }
+            }
             case NO_SUBSCRIBER -> {
                 request.copies--;
                 if (answer.attempt() == request.attempt) {
@@ -478,8 +497,9 @@ public final class RequestQueue {
         freedBytes += request.bytes;
     }
 
-    private void abandon(OpenRequest request) {
+    private void abandon(OpenRequest request, long now) {
         close(request);
+        request.abandonedAt = now;
         int dropped = request.dropPayload();
         request.bytes -= dropped;
         freedBytes += dropped;

@@ -1,6 +1,7 @@
 package io.penstock.broker.resend;
 
 import io.penstock.broker.internal.AnswerBatch;
+import io.penstock.broker.internal.PublishFailure;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.internal.StreamLeaders.Leader;
@@ -13,6 +14,7 @@ import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.RoutingAccount;
 import io.penstock.protocol.metrics.RecoveryCheck;
+import io.penstock.protocol.time.ClusterTimeouts;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -89,15 +91,26 @@ final class StreamSender {
         if (policy == Policy.UNNUMBERED && queue.mayBypass(now)) {
             return false;
         }
-        boolean fits = memory.tryChargeSpare(ClientRequest.bytesOf(message));
-        if (queue.isFull(!fits || memory.isShortOfSpare())) {
-            queue.resumeLater(message.pausePublisher());
+        boolean kept = charge(message);
+        if (queue.isFull(!kept || memory.isShortOfSpare())) {
+            queue.resumeLater(message.pausePublisher(ClusterTimeouts.REQUEST_WAIT_NANOS));
         }
-        // Without memory, a message with no reply subject takes ordinary routing, because a refusal would be silent.
-        if (!fits && (queue.mayBypass(now) || (message.replySlice().isEmpty() && !queue.hasUnsent()))) {
+        boolean hasReply = !message.replySlice().isEmpty();
+        if (!kept && queue.mayBypass(now)) {
+            if (!hasReply || kind != RequestId.Kind.PUBLISH || message.publisherSocket() == null) {
+                return false;
+            }
+            // The publish still gets a number, so that its publisher hears of its loss. The pause bounds these.
+            policy = policy == Policy.REPEATABLE ? Policy.UNKEPT : policy;
+        } else if (!kept && !hasReply && !queue.hasUnsent()) {
+            // A refusal would be silent.
             return false;
         }
         ClientRequest request = new ClientRequest(this, message, kind, policy);
+        if (policy == Policy.UNKEPT) {
+            memory.charge(request.bytes);
+        }
+        boolean fits = kept || policy == Policy.UNKEPT;
         if (fits && message.pull() != null) {
             message.pull().enteredQueue();
         }
@@ -116,9 +129,20 @@ final class StreamSender {
         }
         if (!fits) {
             account.graph().lane(router.lane()).unrouted++;
-            request.refuse(message);
+            if (!request.fail(PublishFailure.NO_MEMORY)) {
+                request.refuse(message);
+            }
         }
         return true;
+    }
+
+    /**
+     * Charges for a copy of the message. A publisher that is then paused may go beyond the spare memory, because the copy
+     * only takes the place of its connection's next message.
+     */
+    private boolean charge(Envelope message) {
+        int bytes = ClientRequest.bytesOf(message);
+        return memory.tryChargeSpare(bytes) || (message.publisherSocket() != null && memory.tryCharge(bytes));
     }
 
     /** As {@link #take}, for the stream alone. The publisher is another account or a stream, so it is neither paused nor refused. */
@@ -131,6 +155,7 @@ final class StreamSender {
         }
         ClientRequest request = new ClientRequest(this, message, RequestId.Kind.PUBLISH, policy);
         request.reachedOthers = true;
+        request.isCopy = true;
         RequestId id = queue.add(request, now);
         if (id != null) {
             toLeader(message, id);

@@ -88,7 +88,8 @@ public final class Router {
             return 1;
         }
         boolean simple = plan.onlyOwnClients && message.queues().isEmpty();
-        return imported + (simple ? deliverToClients(message, plan) : deliverAll(message, plan));
+        int receivers = imported + (simple ? deliverToClients(message, plan) : deliverAll(message, plan));
+        return receivers == 0 && AbsentStreams.refuse(this, message) ? 1 : receivers;
     }
 
     /** Routes a stream's republished message, which is resent to the leaders of other streams like a client's publish. */
@@ -130,7 +131,7 @@ public final class Router {
         } else if (receivers == 0) {
             message.account().graph().abandonedPulls().returnIfLost(message);
         }
-        return receivers;
+        return receivers == 0 && AbsentStreams.refuse(this, message) ? 1 : receivers;
     }
 
     /** Readies a message for its receivers. Returns false if it may reach nobody. */

@@ -40,6 +40,18 @@ class RequestQueueTest {
             }
 
             @Override
+            protected boolean awaitsAck() {
+                return name.startsWith("awaited");
+            }
+
+            @Override
+            protected void giveUp() {
+                if (awaitsAck()) {
+                    events.add("gave up " + name);
+                }
+            }
+
+            @Override
             protected void send(RequestId id) {
                 resent.add(id);
                 events.add("resent " + name);
@@ -258,6 +270,41 @@ class RequestQueueTest {
         answer(stored, Outcome.STORED);
         answer(missed, Outcome.NOT_TAKEN);
         assertThat(events).containsExactly("routed c", "answered a", "refused b");
+    }
+
+    @Test
+    void everyAwaitedPublishGetsAnAnswerWhenNoLeaderComes() {
+        add("awaited sent", Policy.REPEATABLE);
+        queue.leaderChanged(false, 1, now);
+        add("awaited unsent", Policy.REPEATABLE);
+        stepAfter(0);
+        stepAfter(4 * SECOND);
+        assertThat(events).containsExactly("refused awaited unsent");
+        stepAfter(4 * SECOND);
+
+        assertThat(events).containsExactly("refused awaited unsent", "gave up awaited sent");
+        assertThat(queue.isIdle()).isTrue();
+    }
+
+    @Test
+    void aPublishWithoutAnOutcomeIsGivenUp() {
+        answer(add("awaited forgotten", Policy.REPEATABLE), Outcome.DONE);
+        add("awaited swallowed", Policy.REPEATABLE);
+        stepAfter(61 * SECOND);
+
+        assertThat(events).containsExactly("gave up awaited forgotten", "gave up awaited swallowed");
+    }
+
+    @Test
+    void aPublishWithoutACopyFailsInsteadOfBeingResent() {
+        add("awaited lost", Policy.UNKEPT);
+        answer(add("awaited declined", Policy.UNKEPT), Outcome.NOT_TAKEN);
+        queue.leaderChanged(true, 2, now);
+        stepAfter(0);
+        stepAfter(0);
+        stepAfter(4 * SECOND);
+
+        assertThat(events).containsExactly("refused awaited declined", "gave up awaited lost");
     }
 
     @Test

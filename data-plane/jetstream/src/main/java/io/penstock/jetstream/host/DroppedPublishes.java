@@ -1,6 +1,7 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.PublishFailure;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Restrictions;
@@ -24,11 +25,15 @@ public final class DroppedPublishes {
         this.hosts = hosts;
     }
 
-    /** Sends "no responders" for a publish, pull or direct get that was in flight while its stream left this node. */
+    /** Refuses a publish, pull or direct get that was in flight while its stream left this node. */
     public void undelivered(String account, String subject, String reply) {
         InternalClient client = hosts.accounts().get(account).access().client();
         if (client != null && isForStream(account, subject)) {
-            client.noResponders(subject, reply);
+            if (subject.startsWith("$JS.API.")) {
+                client.noResponders(subject, reply);
+            } else {
+                PublishFailure.NOT_TAKEN.send(client, reply);
+            }
             client.flush();
         }
     }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.AnswerBatch.Outcome;
+import io.penstock.broker.internal.PublishFailure;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.BatchResult;
@@ -20,7 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Tells a stream's publishers what became of their messages, and republishes those that were stored. Owned by the loop. */
 final class PublishReplies {
     private static final byte[] TOO_MANY = Headers.status("429 Too Many Requests", "");
-    private static final byte[] NOT_TAKEN = Headers.status("503", "");
 
     private final AccountContext account;
     private final StreamMachine machine;
@@ -190,10 +190,10 @@ final class PublishReplies {
         }
     }
 
-    /** Ends a resent publish that is too late to be stored. Its publisher is told only if it surely was not stored. */
+    /** Ends a resent publish that is too late to be stored. It is refused only if it surely was not stored. */
     void withoutOutcome(PublishCommand command) {
         if (command.seen() == RecentPublishes.Unrecorded.OVERTAKEN) {
-            answer(command, Outcome.REFUSED, NOT_TAKEN, Headers.NONE);
+            answer(command, Outcome.REFUSED, Headers.NONE, PublishFailure.NOT_TAKEN.payload());
         } else {
             command.numbered().answer(Outcome.DONE);
         }
@@ -217,7 +217,7 @@ final class PublishReplies {
     }
 
     void notTaken(String reply) {
-        send(reply, NOT_TAKEN, Headers.NONE);
+        send(reply, Headers.NONE, PublishFailure.NOT_TAKEN.payload());
     }
 
     // --- fast batches -----------------------------------------------------------------------------------------

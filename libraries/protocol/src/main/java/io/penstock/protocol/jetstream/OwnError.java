@@ -15,7 +15,8 @@ public enum OwnError {
     MQTT_STREAM(19020, 403),
     PROMOTION_ABORTED(19030, 409),
     PROMOTION_PENDING(19031, 503),
-    STREAM_DELETED(19040, 409);
+    STREAM_DELETED(19040, 409),
+    PUBLISH_UNCONFIRMED(19050, 503);
 
     private final int code;
     private final int httpCode;

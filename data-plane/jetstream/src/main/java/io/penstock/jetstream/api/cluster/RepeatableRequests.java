@@ -6,16 +6,21 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells which of an account's kept requests do no harm if they run twice: reads, and the creation of a named ordered consumer. */
+/**
+ * Tells which of an account's kept requests do no harm if they run twice: reads, the creation of a named ordered consumer, and
+ * the purge of one upload's chunks, for which a put would otherwise wait until its deadline.
+ */
 final class RepeatableRequests {
     private static final String CREATE = "$JS.API.CONSUMER.CREATE.";
     private static final String DELETE = "$JS.API.CONSUMER.DELETE.";
+    private static final String PURGE_BUCKET = "$JS.API.STREAM.PURGE.OBJ_";
 
     private final Set<String> deletions;
 
@@ -27,7 +32,23 @@ final class RepeatableRequests {
     }
 
     boolean contains(ApiCall call) {
-        return ApiSubjects.onlyReads(call.subject()) || (call.subject().startsWith(CREATE) && createsReader(call));
+        return ApiSubjects.onlyReads(call.subject())
+                || (call.subject().startsWith(CREATE) && createsReader(call))
+                || purgesChunks(call);
+    }
+
+    /** Each upload has a chunk subject of its own, which gets no messages after its purge. */
+    static boolean purgesChunks(ApiCall call) {
+        if (!call.subject().startsWith(PURGE_BUCKET)) {
+            return false;
+        }
+        String chunks = "$O." + call.subject().substring(PURGE_BUCKET.length()) + ".C.";
+        try {
+            String filter = Calls.optional(call, Requests.Purge.class, false).filter();
+            return filter != null && filter.startsWith(chunks) && Subjects.isValidLiteral(filter);
+        } catch (InvalidJsonException _) {
+            return false;
+        }
     }
 
     /** A consumer that its client has deleted since must not come back. */

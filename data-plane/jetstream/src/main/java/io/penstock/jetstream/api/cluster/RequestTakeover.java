@@ -32,11 +32,15 @@ import java.util.stream.Collectors;
  * as a sliced purge, gets 10008.
  *
  * <p>For 5 s after a node is lost, it may have run any kept request. Only {@link RepeatableRequests} that arrived from
- * about that moment on are then taken over, and their clients may get a second answer.
+ * about that moment on are then taken over, and their clients may get a second answer. The purge of an upload's chunks is
+ * taken over whenever it arrived, because the lost node may have been slow to store the upload before it.
  */
 public final class RequestTakeover {
     /** The default timeout of most clients. */
     private static final long MAX_AGE_NANOS = 5_000_000_000L;
+
+    /** A put has no timeout of its own for its purge. */
+    private static final long MAX_PURGE_AGE_NANOS = 20_000_000_000L;
 
     /** Below the shortest default timeout of a client: a late purge would delete what its client has published since. */
     private static final long MAX_CHANGE_AGE_NANOS = 1_500_000_000L;
@@ -113,7 +117,7 @@ public final class RequestTakeover {
     /** Expires requests and notes which nodes are offline. */
     public void step() {
         long now = loop.steady();
-        skipped.removeHeardBefore(now - MAX_AGE_NANOS);
+        skipped.removeHeardBefore(now - MAX_AGE_NANOS, now - MAX_PURGE_AGE_NANOS);
         List<String> offline = machine.state().members().stream()
                 .filter(node -> !rpc.online(node))
                 .toList();
@@ -145,7 +149,8 @@ public final class RequestTakeover {
     }
 
     private boolean isExpired(ApiCall call) {
-        return loop.steady() - call.heard() > MAX_AGE_NANOS;
+        long age = loop.steady() - call.heard();
+        return age > MAX_AGE_NANOS && (age > MAX_PURGE_AGE_NANOS || !RepeatableRequests.purgesChunks(call));
     }
 
     private void wake(String account) {
@@ -207,7 +212,7 @@ public final class RequestTakeover {
         }
         RepeatableRequests repeatable = new RepeatableRequests(skipped.of(account));
         for (Entry entry : confirmed) {
-            if (entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS
+            if ((entry.purgesChunks || entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS)
                     && repeatable.contains(entry.call)
                     && skipped.remove(entry)) {
                 run(entry.call.heardAt(loop.steady()));
@@ -222,7 +227,7 @@ public final class RequestTakeover {
 
     private void runOrRefuse(ApiCall call) {
         long now = loop.steady();
-        if (ApiSubjects.onlyReads(call.subject()) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
+        if (ApiSubjects.onlyReads(call.subject()) || RepeatableRequests.purgesChunks(call) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
             run(call.heardAt(now));
         } else if (call.account().client() != null) {
             Responder.error(call, ResponseTypes.of(call.subject()), JsError.CLUSTER_NOT_AVAIL.of());

@@ -28,6 +28,9 @@ final class SkippedRequests {
         final long fingerprint;
         private final long bytes;
 
+        /** Whether it is the purge of one upload's chunks, which does no harm however late it runs. */
+        final boolean purgesChunks;
+
         /** Whether this node is asking the others about it, and may be about to run it. */
         boolean claimed;
 
@@ -35,6 +38,7 @@ final class SkippedRequests {
             this.call = call;
             this.fingerprint = fingerprint(call);
             this.bytes = bytes(call);
+            this.purgesChunks = RepeatableRequests.purgesChunks(call);
         }
     }
 
@@ -82,10 +86,13 @@ final class SkippedRequests {
         return true;
     }
 
-    void removeHeardBefore(long steady) {
-        while (!all.isEmpty() && all.getFirst().call.heard() < steady) {
-            remove(all.getFirst());
-        }
+    /** Removes the entries that were heard before the first time, but purges of chunks only before the second. */
+    void removeHeardBefore(long steady, long ofPurges) {
+        all.stream()
+                .takeWhile(entry -> entry.call.heard() < steady)
+                .filter(entry -> !entry.purgesChunks || entry.call.heard() < ofPurges)
+                .toList()
+                .forEach(this::remove);
     }
 
     /** Null when there is no such request. */
