@@ -14,6 +14,12 @@ run_chaos() {
     *" --server "*) ;;
     *) server="--server $SERVER_DIST/nats-server" ;;
   esac
+  if [ "$1" = objects ]; then
+    require kill
+    need_go
+    (cd "$ROOT/tests/e2e/clients/go" && "$GO" build -buildvcs=false -o "$ROOT/target/go-uploads" ./uploads)
+    exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx256m -jar "$jar" "$@" $server --client "$ROOT/target/go-uploads"
+  fi
   if [ "$1" = operator ]; then
     require cc kill
     if newer "$ADMIN_JAR" deploy/admin libraries; then mvn_run -q -Dquick -DskipTests -pl deploy/admin -am install; fi

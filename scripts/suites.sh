@@ -150,7 +150,8 @@ suite_chaos() { with_networks chaos chaos_runs; }
 chaos_runs() {
   "$ROOT/penstock" chaos cluster --runs 1 --seconds 10 --seed "$TEST_SEED" &&
     "$ROOT/penstock" chaos cluster --small-streams 300 --fault F1,F2,F8,F9 --runs 1 --seconds 10 --seed "$TEST_SEED" &&
-    "$ROOT/penstock" chaos cluster --workload W4 --fault F15,F16,F17 --runs 3 --seconds 10 --seed "$TEST_SEED"
+    "$ROOT/penstock" chaos cluster --workload W4 --fault F15,F16,F17 --runs 3 --seconds 10 --seed "$TEST_SEED" &&
+    "$ROOT/penstock" chaos objects --rounds 2 --puts 80
 }
 
 suite_operator() { short_lived_nodes; "$ROOT/penstock" chaos operator --runs 2 --seed "$TEST_SEED"; }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             EdgeCommand.class,
             RegionsCommand.class,
             MqttCommand.class,
+            ObjectsCommand.class,
             OperatorCommand.class
         },
         description = "A cluster of three server processes under faults.",

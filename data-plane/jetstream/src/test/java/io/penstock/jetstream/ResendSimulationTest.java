@@ -235,7 +235,10 @@ class ResendSimulationTest {
             long last = 0;
             for (TestingSender.Sent one : each.sent) {
                 Long sequence = stored.get(new String(one.message.payload(), StandardCharsets.UTF_8));
-                assertThat(one.answers).hasSizeLessThan(2).isSubsetOf(TestingSender.UNCONFIRMED, sequence == null ? TestingSender.REFUSED : ack(sequence));
+                assertThat(one.answers)
+                        .hasSizeLessThan(2)
+                        .isSubsetOf(
+                                TestingSender.UNCONFIRMED, sequence == null ? TestingSender.REFUSED : ack(sequence));
                 if (sequence != null) {
                     assertThat(sequence).isGreaterThan(last);
                     last = sequence;

@@ -88,7 +88,10 @@ class PublishOrderWireTest {
     }
 
     private static int errorOf(TestingClient client, String subject) throws Exception {
-        return await(publish(client, subject, 1, 1), 1).getFirst().at("/error/err_code").asInt();
+        return await(publish(client, subject, 1, 1), 1)
+                .getFirst()
+                .at("/error/err_code")
+                .asInt();
     }
 
     /** The copies of the small messages use up the spare memory, and a large one does not fit into it. */
@@ -116,8 +119,11 @@ class PublishOrderWireTest {
 
             for (Subscription ofOne : answers) {
                 List<JsonNode> acks = await(ofOne, messages);
-                assertThat(acks).allMatch(ack -> ack.has("error") || ack.path("seq").asLong() > 0);
-                assertThat(acks.stream().filter(ack -> !ack.has("error")).map(ack -> ack.path("seq").asLong()))
+                assertThat(acks)
+                        .allMatch(ack -> ack.has("error") || ack.path("seq").asLong() > 0);
+                assertThat(acks.stream()
+                                .filter(ack -> !ack.has("error"))
+                                .map(ack -> ack.path("seq").asLong()))
                         .isSorted();
             }
         } finally {
@@ -133,7 +139,8 @@ class PublishOrderWireTest {
             owner.awaitMessages("ALONE", 0);
             nodes.kill(holder);
             TestingClient.eventually()
-                    .until(() -> !nodes.node((holder + 1) % 3).get("routez").body().contains("\"n" + holder + "\""));
+                    .until(() ->
+                            !nodes.node((holder + 1) % 3).get("routez").body().contains("\"n" + holder + "\""));
 
             assertThat(errorOf(owner, "ALONE")).isEqualTo(NOT_TAKEN);
             assertThat(errorOf(importer, "ALONE")).isEqualTo(NOT_TAKEN);
@@ -147,7 +154,10 @@ class PublishOrderWireTest {
     void onlyASubjectWithoutAStreamHasNoResponders() throws Exception {
         create("SECRET", 3);
         try (TestingClient other = connect(0, "b")) {
-            assertThat(publish(other, "SECRET", 1, 1).nextMessage(TestingClient.PATIENCE).getStatus().isNoResponders())
+            assertThat(publish(other, "SECRET", 1, 1)
+                            .nextMessage(TestingClient.PATIENCE)
+                            .getStatus()
+                            .isNoResponders())
                     .isTrue();
             assertThat(errorOf(other, "$O.elsewhere.C.upload")).isEqualTo(NOT_TAKEN);
         }

@@ -173,7 +173,9 @@ class ResendsWireTest {
             TestingSites.await("no responders", () -> {
                 edge.publish("edge.x", "answer", bytes(""));
                 Message answer = answers.nextMessage(Duration.ofMillis(100));
-                return answer != null && answer.isStatusMessage() && answer.getStatus().isNoResponders();
+                return answer != null
+                        && answer.isStatusMessage()
+                        && answer.getStatus().isNoResponders();
             });
         }
     }

@@ -56,7 +56,10 @@ final class ClientRequest extends OpenRequest {
     boolean isCopy;
 
     ClientRequest(StreamSender sender, Envelope message, RequestId.Kind kind, Policy policy) {
-        super(kind, policy, bytesOf(message) - (policy == Policy.UNKEPT ? message.content().length() : 0));
+        super(
+                kind,
+                policy,
+                bytesOf(message) - (policy == Policy.UNKEPT ? message.content().length() : 0));
         this.sender = sender;
         this.origin = message.source();
         this.account = message.account();

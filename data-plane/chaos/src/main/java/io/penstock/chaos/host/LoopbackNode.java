@@ -12,7 +12,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A server process on free loopback ports, with a wall clock of its own. It needs no root. */
@@ -29,6 +31,7 @@ public final class LoopbackNode implements AutoCloseable {
     private final WallClock clock;
     private final NodeProcess process;
     private final NodeLog log;
+    private final Map<String, String> environment = new HashMap<>();
 
     /** @param folder takes the configuration and the log; its name is the node's in reports */
     public LoopbackNode(Path folder, Path executable) throws IOException {
@@ -72,11 +75,21 @@ public final class LoopbackNode implements AutoCloseable {
         }
     }
 
+    /** Sets the memory of later starts, such as {@code 1GiB}. */
+    public void limitMemory(String size) {
+        environment.put("PENSTOCK_MEMORY", size);
+    }
+
+    public boolean healthy() {
+        return get("/healthz").contains("\"ok\"");
+    }
+
     public void start() {
         List<String> command =
                 List.of(executable.toString(), "-c", folder.resolve("node.conf").toString());
         ProcessBuilder builder = log.builder(command, executable);
         builder.environment().putAll(clock.environment());
+        builder.environment().putAll(environment);
         process.start(builder);
     }
 
@@ -101,6 +114,11 @@ public final class LoopbackNode implements AutoCloseable {
 
     /** Copies a folder as a snapshot of the disk would: a running process is paused meanwhile. */
     public void snapshot(Path from, Path to) {
+        whilePaused(() -> Commands.run("cp", "-a", from.toString(), to.toString()));
+    }
+
+    /** Stops a running process with SIGSTOP for as long as the action takes. */
+    public void whilePaused(Runnable action) {
         boolean pause = running();
         if (pause) {
             signal("-STOP");
@@ -108,7 +126,7 @@ public final class LoopbackNode implements AutoCloseable {
                 throw new IllegalStateException("process " + process.pid() + " does not pause");
             }
         }
-        Commands.run("cp", "-a", from.toString(), to.toString());
+        action.run();
         if (pause) {
             signal("-CONT");
         }

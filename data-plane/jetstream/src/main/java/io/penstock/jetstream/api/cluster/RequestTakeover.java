@@ -227,7 +227,9 @@ public final class RequestTakeover {
 
     private void runOrRefuse(ApiCall call) {
         long now = loop.steady();
-        if (ApiSubjects.onlyReads(call.subject()) || RepeatableRequests.purgesChunks(call) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
+        if (ApiSubjects.onlyReads(call.subject())
+                || RepeatableRequests.purgesChunks(call)
+                || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
             run(call.heardAt(now));
         } else if (call.account().client() != null) {
             Responder.error(call, ResponseTypes.of(call.subject()), JsError.CLUSTER_NOT_AVAIL.of());
