@@ -50,13 +50,27 @@ final class TestingLinkedTenant implements AutoCloseable {
         startEdge("edge", 1);
     }
 
+    void addUser(String name, List<String> publishes, List<String> subscribes) throws IOException {
+        identities.addUser(
+                name,
+                identities.account(),
+                new Permissions(
+                        new Permissions.Rules(publishes, List.of()),
+                        new Permissions.Rules(subscribes, List.of()),
+                        null));
+    }
+
     /** @param links how many edge sites there are with this one; their names begin with {@code edge} */
     void startEdge(String name, int links) throws IOException {
+        startEdge(name, links, "a-reader");
+    }
+
+    void startEdge(String name, int links, String user) throws IOException {
         nodes.put(name, sites.start(TestingProgram.REFERENCE, name, """
                 jetstream { store_dir: "@STORE@", domain: %s }
                 leafnodes { remotes: [{ url: "nats://127.0.0.1:%d", credentials: "%s" }] }
                 """.formatted(
-                        name, ports.get(5), identities.credentials("a-reader"))));
+                        name, ports.get(5), identities.credentials(user))));
         TestingSites.awaitLinks(nodes.get("e1"), links);
     }
 

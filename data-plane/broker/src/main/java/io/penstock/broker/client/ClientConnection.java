@@ -1,5 +1,6 @@
 package io.penstock.broker.client;
 
+import io.penstock.broker.routing.AuthorityRules;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
@@ -83,10 +84,17 @@ public final class ClientConnection extends UserConnection {
         if (acks != null) {
             acks.delivered(message.content());
         }
+        String inbox = AuthorityRules.inboxToHide(message, this);
+        if (inbox != null) {
+            message.setReply(null);
+        }
         ClientEncoder.write(outbox, message, subject, subscription.sidField(), headers);
         ProtocolTrace tracing = trace;
         if (tracing != null) {
             tracing.delivered(message, headers, subscription.sid(), subject);
+        }
+        if (inbox != null) {
+            message.setReply(inbox);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.broker.leafnode;
 
+import io.penstock.broker.routing.AuthorityRules;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.Account;
@@ -257,9 +258,10 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             return false;
         }
         Outbox outbox = from.outbox(this);
-        String ack = isForAnotherUser(message) ? message.reply() : null;
-        if (ack != null) {
-            message.setReply(UnstoredAnswers.asRedelivery(ack));
+        String inbox = AuthorityRules.inboxToHide(message, this);
+        String replaced = inbox == null && isForAnotherUser(message) ? message.reply() : inbox;
+        if (replaced != null) {
+            message.setReply(inbox == null ? UnstoredAnswers.asRedelivery(replaced) : null);
         }
         if (changed == null) {
             LeafEncoder.write(outbox, message, subject, place, headers);
@@ -269,8 +271,8 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             LeafEncoder.write(outbox, message, subject, place, headers);
             message.content().setHeaders(original);
         }
-        if (ack != null) {
-            message.setReply(ack);
+        if (replaced != null) {
+            message.setReply(replaced);
         }
         outbox.passFrom(watch.pieceBytes());
         return true;

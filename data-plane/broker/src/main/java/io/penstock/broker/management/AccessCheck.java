@@ -39,6 +39,7 @@ final class AccessCheck {
         DENY_RULE,
         NOT_IN_ALLOW_LIST,
         OTHER_QUEUE,
+        OTHER_INBOXES,
         RESERVED,
         RESTRICTED,
         LOGIN_REFUSED
@@ -139,6 +140,11 @@ final class AccessCheck {
                 lists.allow(),
                 entry -> namesQueue(entry)
                         && Subjects.isSubset(pattern, entry.strip().split("\\s+", 2)[0]));
+        if (denial.isEmpty()
+                && rules.permissions().isForeignInbox(pattern, pattern, queue)
+                && first(lists.allow(), allows).isPresent()) {
+            return verdict(Reason.OTHER_INBOXES);
+        }
         if (denial.isEmpty() && otherQueue.isPresent()) {
             return verdict(
                     Reason.OTHER_QUEUE,

@@ -52,7 +52,8 @@ final class PublishEncoder {
                 from.outbox(connection).addReply(answer, reply == null ? Authority.REPLY : ofAnswer);
             }
         }
-        return properties.encode(reply, match.identifiers());
+        boolean hidden = reply != null && permissions.hidesInboxes() && reply.startsWith(Authority.SHARED_INBOX_PREFIX);
+        return properties.encode(hidden ? null : reply, match.identifiers());
     }
 
     /**

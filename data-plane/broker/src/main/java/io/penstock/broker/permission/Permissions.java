@@ -1,5 +1,10 @@
 package io.penstock.broker.permission;
 
+import static io.penstock.broker.permission.Inboxes.isInbox;
+import static io.penstock.broker.permission.Inboxes.startsWithWildcard;
+
+import io.penstock.broker.internal.OwnConsumers;
+import io.penstock.claims.PresetMarks;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.protocol.Subjects;
 import java.util.List;
@@ -14,7 +19,8 @@ import java.util.stream.Stream;
  * messages in the overlap are kept back at delivery ({@link #denyFilter}). With a response permission nothing may be
  * published except what the allow list names and tracked replies.
  *
- * <p>For an MQTT device, an allow entry that begins with a wildcard covers no inboxes; see {@link #forDevice}.
+ * <p>For an MQTT device, an allow entry that begins with a wildcard covers no inboxes; see {@link #forDevice}. With
+ * {@link PresetMarks#OWN_INBOXES}, such an entry and {@code _INBOX.>} cover only an inbox that the subscription names.
  */
 public final class Permissions {
     /** No restriction at all. */
@@ -37,6 +43,9 @@ public final class Permissions {
     private final boolean calloutService;
     private final DenyFilter plainDenials;
     private final boolean deniesQueues;
+    private final boolean ownInboxes;
+    private final boolean hidesInboxes;
+    private final OwnConsumers ownConsumers;
     private final int work;
 
     /** @param responses null when replies get no leave of their own */
@@ -71,6 +80,12 @@ public final class Permissions {
                 / ENTRIES_PER_WORK_UNIT;
         this.plainDenials = new DenyFilter(subject -> withholds(subject, null));
         this.deniesQueues = subscribeDeny.stream().anyMatch(entry -> entry.queue() != null);
+        this.ownInboxes = subscribe.allow().contains(PresetMarks.OWN_INBOXES);
+        this.hidesInboxes = ownInboxes
+                && responses == null
+                && publishRights.needsAllow()
+                && publish.allow().stream().noneMatch(entry -> Subjects.overlap(entry, PresetMarks.SHARED_INBOX));
+        this.ownConsumers = new OwnConsumers(publish.allow());
     }
 
     /**
@@ -111,6 +126,15 @@ public final class Permissions {
 
     public boolean isDevice() {
         return device;
+    }
+
+    /** Whether deliveries must leave out a reply subject below {@code _INBOX.}: the user cannot answer there, but could listen. */
+    public boolean hidesInboxes() {
+        return hidesInboxes;
+    }
+
+    public OwnConsumers ownConsumers() {
+        return ownConsumers;
     }
 
     /** Whether a device may name this reply subject. Otherwise it could have a service publish anywhere. */
@@ -181,6 +205,14 @@ public final class Permissions {
     /** What must be kept back from an allowed subscription, or null when nothing need be. */
     public DenyFilter denyFilter(String pattern, String queue) {
         DenyFilter listed = isOwnCallout(pattern) ? null : listedDenials(pattern, queue);
+        DenyFilter others = forDevice(listed, pattern, queue);
+        return ownInboxes && startsWithWildcard(pattern)
+                ? new DenyFilter(subject ->
+                        isForeignInbox(pattern, subject, queue) || (others != null && others.denies(subject)))
+                : others;
+    }
+
+    private DenyFilter forDevice(DenyFilter listed, String pattern, String queue) {
         if (!device || !startsWithWildcard(pattern)) {
             return listed;
         }
@@ -188,17 +220,14 @@ public final class Permissions {
                 (isInternal(subject) && !isAllowed(subject, queue)) || (listed != null && listed.denies(subject)));
     }
 
-    private static boolean startsWithWildcard(String pattern) {
-        return pattern.equals(">") || pattern.equals("*") || pattern.startsWith("*.");
+    /** Whether the subject is an inbox that a subscription to this pattern must not get, although one that names it may. */
+    public boolean isForeignInbox(String pattern, String subject, String queue) {
+        return ownInboxes && isInbox(subject) && !Inboxes.isSingle(pattern) && !isAllowed(subject, queue, true);
     }
 
     /** Clients choose their own inbox prefixes, which by convention begin with an underscore. */
     private static boolean isInternal(String subject) {
         return subject.startsWith("_") || subject.startsWith("$");
-    }
-
-    private static boolean isInbox(String subject) {
-        return subject.startsWith("_INBOX") || subject.startsWith("_R_.") || subject.startsWith("_GR_.");
     }
 
     /** Subscriptions share the deny list, so a long one does not make each of them larger. */
@@ -226,20 +255,26 @@ public final class Permissions {
 
     /** Denials for messages that show another subject than the one they are routed by; null when there are none. */
     public DenyFilter shownSubjectFilter(String queue) {
-        return denyFilter(">", queue);
+        return forDevice(listedDenials(">", queue), ">", queue);
     }
 
     private boolean isAllowed(String pattern, String queue) {
+        return isAllowed(pattern, queue, ownInboxes && isInbox(pattern) && !Inboxes.isSingle(pattern));
+    }
+
+    /** @param narrowed whether the entries that cover every client's inbox do not count */
+    private boolean isAllowed(String pattern, String queue, boolean narrowed) {
         if (subscribeAllow.isEmpty()) {
             return true;
         }
         boolean plain = false;
         boolean queueNamed = false;
         boolean queueMatches = false;
-        boolean mustBeNamed = device && isInternal(pattern);
+        boolean mustBeNamed = narrowed || (device && isInternal(pattern));
         for (PatternEntry entry : subscribeAllow) {
             if (!Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())
-                    || (mustBeNamed && startsWithWildcard(entry.subject()))) {
+                    || (mustBeNamed && startsWithWildcard(entry.subject()))
+                    || (narrowed && entry.queue() == null && entry.subject().equals(PresetMarks.SHARED_INBOX))) {
                 continue;
             }
             if (entry.queue() == null) {

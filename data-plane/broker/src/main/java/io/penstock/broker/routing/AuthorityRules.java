@@ -39,6 +39,8 @@ public final class AuthorityRules {
 
     private static final byte[][] INBOXES = prefixes(Authority.INBOX_PREFIX);
 
+    private static final byte[][] SHARED_INBOXES = prefixes(Authority.SHARED_INBOX_PREFIX);
+
     /** Where nodes expect each other's answers. */
     private static final byte[][] NODE_INBOXES = prefixes("$SYS.MANAGE.ANSWER.", "$SYS.SERVER.*.CLAIMS.ANSWER");
 
@@ -70,8 +72,9 @@ public final class AuthorityRules {
                 };
     }
 
-    /** Names the {@link Recipient} in the pull request of a user who may not publish to its reply subject. */
+    /** Names the {@link Recipient} in the pull request of a user who may not publish to its reply subject, and any owner. */
     static void markPull(Envelope message) {
+        OwnerHeader.addTo(message);
         Connection sender = message.replySlice().isEmpty() ? null : message.connection();
         if (sender != null
                 && message.account().isManaged()
@@ -80,6 +83,14 @@ public final class AuthorityRules {
             message.content()
                     .setHeaders(HeaderBlock.with(message.headers(), Recipient.HEADER, Recipient.of(message.origin())));
         }
+    }
+
+    /** The reply subject, if this receiver must not learn it; otherwise null. */
+    public static String inboxToHide(Envelope message, Connection receiver) {
+        Slice reply = message.replySlice();
+        return !reply.isEmpty() && receiver.permissions().hidesInboxes() && matches(SHARED_INBOXES, reply)
+                ? message.reply()
+                : null;
     }
 
     /** An ack with {@code +NXT} pulls too. A very large ack is assumed to be one. */

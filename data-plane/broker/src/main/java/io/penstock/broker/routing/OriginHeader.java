@@ -25,6 +25,7 @@ final class OriginHeader {
             ".API.CONSUMER.CREATE.",
             ".API.CONSUMER.DELETE.",
             ".API.CONSUMER.DURABLE.",
+            ".API.CONSUMER.INFO.",
             ".API.CONSUMER.REDRIVE.",
             ".API.STREAM.RESTORE.",
             ".API.STREAM.SNAPSHOT.");

@@ -16,6 +16,38 @@ class PermissionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(textBlock = """
+            _INBOX.yCq4RZ0mJ8bN2vX1kLp7Td,     true
+            _INBOX.yCq4RZ0mJ8bN2vX1kLp7Td.*,   true
+            _INBOX.yCq4RZ0mJ8bN2vX1kLp7Td.1,   true
+            _INBOX.yCq4RZ0mJ8bN2vX1kLp7Td.>,   true
+            _INBOX.x7Kq2M.*,                   true
+            _INBOX.>,                          false
+            _INBOX.*,                          false
+            _INBOX.*.*,                        false
+            _INBOX.*.1,                        false
+            _INBOX.*.>,                        false
+            _INBOX._connector.>,               false
+            _INBOX._connector.con_1.*.*,       false
+            _INBOX_bob.>,                      false
+            """)
+    void aPresetAllowsOnlyAnInboxThatTheClientNames(String pattern, boolean allowed) {
+        for (String entry : List.of("_INBOX.>", ">", "*.>")) {
+            Permissions preset = allowing(entry, "_INBOX.$OWN");
+            assertThat(preset.canSubscribe(pattern, null)).isEqualTo(allowed);
+            assertThat(preset.canSubscribe(pattern, "queue")).isEqualTo(allowed);
+        }
+        assertThat(allowing(">").canSubscribe(pattern, null)).isTrue();
+    }
+
+    @Test
+    void aPresetsLeadingWildcardGetsOnlyTheInboxesThatAnotherEntryNames() {
+        DenyFilter filter = allowing(">", "_INBOX.audit.>", "_INBOX.$OWN").denyFilter(">", null);
+        assertThat(List.of("_INBOX.a.1", "_INBOX_bob.1", "_R_.x", "secret")).allMatch(filter::denies);
+        assertThat(List.of("_INBOX.audit.1", "orders.new")).noneMatch(filter::denies);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "plant.a, true, true",
         "_INBOX.own.1, true, true",

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
+import io.penstock.broker.internal.Authority;
+import io.penstock.claims.PresetMarks;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.jetstream.host.ApiCall;
@@ -50,6 +52,16 @@ final class BucketReaders {
         boolean owns = owner(call.origin()).equals(config.metadata().get(ConsumerRules.READER_KEY));
         if (!owns || !receives || !isWatcher(config) || !ConsumerRules.counts(config)) {
             throw refusal();
+        }
+    }
+
+    /** Hides another user's watcher from a reader who could subscribe to its inbox by name. */
+    static void checkShown(ApiCall call, String stream, String name, ConsumerConfig config) {
+        if (config.deliverSubject().startsWith(Authority.SHARED_INBOX_PREFIX)
+                && onlyReads(call, stream, name)
+                && call.origin().subscribeRights().allow().contains(PresetMarks.OWN_INBOXES)
+                && !owner(call.origin()).equals(config.metadata().get(ConsumerRules.READER_KEY))) {
+            throw JsError.CONSUMER_NOT_FOUND.raise();
         }
     }
 

@@ -37,9 +37,9 @@ public final class ConsumerChanges {
         Calls.expectEmpty(call);
         StreamLeader stream = Calls.stream(call, streamName);
         stream.ledConsumers()
-                .forgetCopy(name, one -> BucketReaders.checkExisting(call, streamName, one.name(), one.config()));
+                .forgetCopy(name, one -> checkDelete(call, streamName, one.name(), one.config()));
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
-        BucketReaders.checkExisting(call, streamName, name, config);
+        checkDelete(call, streamName, name, config);
         byte[] body = new ByteWriter(32).text(name).toBytes();
         DeferredCleanup.propose(
                 stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
@@ -51,6 +51,11 @@ public final class ConsumerChanges {
                         Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
                     }
                 }));
+    }
+
+    private static void checkDelete(ApiCall call, String stream, String name, ConsumerConfig config) {
+        EndUsers.checkExisting(call, "DELETE", stream, name, config);
+        BucketReaders.checkExisting(call, stream, name, config);
     }
 
     public void pause(ApiCall call, String streamName, String name) throws InvalidJsonException {

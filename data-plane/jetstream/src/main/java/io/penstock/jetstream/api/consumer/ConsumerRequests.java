@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.consumer;
 
+import io.penstock.broker.internal.OwnConsumers;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.PullBody;
@@ -79,7 +80,13 @@ public final class ConsumerRequests {
 
     public void info(ApiCall call, String stream, String name) {
         Calls.expectEmpty(call);
-        ConsumerInfos.ofOne(call, SHOWN, Calls.stream(call, stream), name, info -> Responder.ok(call, SHOWN, info));
+        StreamLeader owner = Calls.stream(call, stream);
+        ConsumerConfig config = owner.ledConsumers().config(name);
+        if (config != null) {
+            EndUsers.checkExisting(call, "INFO", stream, name, config);
+            BucketReaders.checkShown(call, stream, name, config);
+        }
+        ConsumerInfos.ofOne(call, SHOWN, owner, name, info -> Responder.ok(call, SHOWN, info));
     }
 
     public void status(ApiCall call, String streamName, String name) throws InvalidJsonException {
@@ -143,7 +150,7 @@ public final class ConsumerRequests {
         }
         StreamLeader owner = call.account().stream(stream);
         ConsumerConfig config = owner == null ? null : owner.ledConsumers().config(name);
-        if (config == null || owner.ledConsumers().isStandby(name)) {
+        if (config == null || owner.ledConsumers().isStandby(name) || !OwnConsumers.isOpenTo(config, Headers.value(call.headers(), OwnConsumers.HEADER))) {
             refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");

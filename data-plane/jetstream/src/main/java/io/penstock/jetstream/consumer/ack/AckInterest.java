@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
@@ -81,9 +82,9 @@ public final class AckInterest {
             return;
         }
         String reply = message.reply();
-        long recipient = message.headersLength() == 0
-                ? Recipient.ANY
-                : Recipient.parse(Headers.value(Messages.headers(message), Recipient.HEADER));
+        byte[] headers = message.headersLength() == 0 ? Headers.NONE : Messages.headers(message);
+        long recipient = Recipient.parse(Headers.value(headers, Recipient.HEADER));
+        String owner = Headers.value(headers, OwnConsumers.HEADER);
         byte[] body = Messages.payload(message);
         Runnable take = () -> {
             String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
@@ -93,7 +94,7 @@ public final class AckInterest {
             boolean mayBeForeign = leafLinked
                     || StreamRole.of(config).isPromoted()
                     || context.account().remote().formerNames().isTaken(config);
-            if (receiver.takes(consumer) && !context.account().awaitsSuccessor(config)) {
+            if (receiver.takes(consumer) && isOpenTo(consumer, owner) && !context.account().awaitsSuccessor(config)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
                     receiver.acknowledge(consumer, ack, reply, recipient, body, mayBeForeign);
                 }
@@ -103,6 +104,11 @@ public final class AckInterest {
         };
         int bytes = subject.length() + body.length;
         context.loop().execute(reply == null ? take : () -> afterCheck(bytes + reply.length(), take));
+    }
+
+    private boolean isOpenTo(String consumer, String owner) {
+        ConsumerState state = owner == null ? null : context.machine().consumer(consumer);
+        return state == null || OwnConsumers.isOpenTo(state.config(), owner);
     }
 
     /** A confirmation promises that the job does not run again. An ack that finds no room is dropped, and its sender times out. */

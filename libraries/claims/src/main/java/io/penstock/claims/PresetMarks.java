@@ -1,0 +1,28 @@
+package io.penstock.claims;
+
+/**
+ * Entries of an allow list that narrow its other entries, because no subject pattern can say "the client's own". Each lies within
+ * what it narrows, so a server that does not know them admits the same clients.
+ */
+public final class PresetMarks {
+    /** Where clients get their replies by default. */
+    public static final String SHARED_INBOX = "_INBOX.>";
+
+    /** With this subscribe entry, {@link #SHARED_INBOX} and leading wildcards cover only an inbox that the client names. */
+    public static final String OWN_INBOXES = "_INBOX.$OWN";
+
+    /** Begins the publish entries of {@link #ownConsumers}. The stream's name and {@link #OWN_TOKEN} follow. */
+    public static final String CREATE_PREFIX = "$JS.API.CONSUMER.CREATE.";
+
+    public static final String OWN_TOKEN = "$OWN";
+
+    private PresetMarks() {}
+
+    /**
+     * With this publish entry, the entries for any consumer of the stream cover only those that the same owner created. Entries that
+     * continue it with further tokens say who the owner is.
+     */
+    public static String ownConsumers(String stream) {
+        return CREATE_PREFIX + stream + "." + OWN_TOKEN;
+    }
+}
