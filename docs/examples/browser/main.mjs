@@ -25,7 +25,7 @@ async function main() {
   const connection = await wsconnect({
     servers: settings.websocket,
     authenticator: [jwtAuthenticator(settings.sentinel), tokenAuthenticator(() => user.access_token)],
-    inboxPrefix: `_INBOX.${id}`,
+    inboxPrefix: `_INBOX_${id}`,
     maxReconnectAttempts: -1,
     // Logins are refused until an expired token is renewed.
     ignoreAuthErrorAbort: true,

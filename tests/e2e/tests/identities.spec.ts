@@ -70,10 +70,10 @@ function exampleTests(callout: () => Callout): void {
     const client = await connected(tokenUser(callout(), await realm.token()), callout().client);
     const backend = await connected(signedUser(callout().users, 'backend', UNLIMITED), callout().client);
     const published = await listen(backend, 'users.>');
-    for (const subject of ['users.bob.>', '_INBOX.bob.>', '_INBOX.>']) await expectNoSubscription(client, subject);
-    const inbox = await listen(client, `_INBOX.${id}.1`);
-    backend.publish(`_INBOX.${id}.1`, 'reply');
-    await expect.poll(() => inbox).toEqual([`_INBOX.${id}.1 reply`]);
+    for (const subject of ['users.bob.>', '_INBOX_bob.>', '_INBOX.>']) await expectNoSubscription(client, subject);
+    const inbox = await listen(client, `_INBOX_${id}.1`);
+    backend.publish(`_INBOX_${id}.1`, 'reply');
+    await expect.poll(() => inbox).toEqual([`_INBOX_${id}.1 reply`]);
 
     await page.goto(realm.page.href);
     await page.locator('input[name=username]').fill(username);

@@ -15,6 +15,7 @@ test.each<[AccessCheck['reason'], string, string]>([
   ['allow_rule', 'service', 'allow rule a.ann of the service'],
   ['deny_rule', 'signing_key_group', 'deny rule a.ann of the group apps. A deny rule wins'],
   ['other_queue', 'preset', 'of a preset of the group apps admits only that queue group'],
+  ['other_inboxes', '', 'other clients’ replies'],
   ['no_allow_list', '', 'no deny rule covers it'],
   ['not_in_allow_list', '', 'no entry covers this one'],
   ['reserved', '', 'keeps this name for itself'],

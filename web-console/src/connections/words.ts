@@ -80,6 +80,8 @@ export function decision(check: AccessCheck): string {
       return 'The user may use only the subjects of its allow list, and no entry covers this one.';
     case 'other_queue':
       return `The allow rule ${entry} of ${origin(check)} admits only that queue group.${filled}`;
+    case 'other_inboxes':
+      return 'It would get other clients’ replies. A preset allows only an inbox that the client names, such as _INBOX.abc.*.';
     case 'reserved':
       return 'The broker keeps this name for itself.';
     case 'restricted':

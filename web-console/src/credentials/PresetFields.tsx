@@ -10,7 +10,7 @@ import { SubjectInput } from '../streams/SubjectInput';
 
 const MAX_PRESETS = 32;
 const INBOX_HELP =
-  'It replaces the inbox that presets share. A user with the tag id:alice sets the client’s inbox prefix to _INBOX_alice.';
+  'For users who must not see each other’s data. A user with the tag id:alice sets the client’s inbox prefix to _INBOX_alice.';
 const PER_USER_HELP = 'A name such as user-{{tag(id)}} gives each user their own.';
 const KINDS = Object.entries(PRESET_KINDS).map(([value, { label }]) => ({ value, label }));
 
@@ -77,7 +77,7 @@ function Target({ preset, streams, onChange }: RowProps): React.ReactElement {
           label="Consumer"
           optional
           mono
-          help={`Without one, users may also create and delete consumers of the stream. ${PER_USER_HELP}`}
+          help={`Without one, users may also create and delete consumers of the stream. With a private inbox or per-user subjects, they reach only their own, on subjects that they may subscribe to. ${PER_USER_HELP}`}
           value={preset.consumer ?? ''}
           onChange={(consumer) => onChange({ ...preset, consumer })}
         />

@@ -106,7 +106,7 @@ func (s service) admit(request *jwt.AuthorizationRequestClaims) (string, error) 
 	user.IssuerAccount = s.targetAccount
 	user.Expires = token.Expiry.Unix()
 	user.Pub.Allow.Add("users." + token.Subject + ".>")
-	user.Sub.Allow.Add("users."+token.Subject+".>", "_INBOX."+token.Subject+".>")
+	user.Sub.Allow.Add("users."+token.Subject+".>", "_INBOX_"+token.Subject+".>")
 	return user.Encode(s.targetKey)
 }
 

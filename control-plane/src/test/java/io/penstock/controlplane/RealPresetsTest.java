@@ -2,7 +2,11 @@ package io.penstock.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nats.client.api.OrderedConsumerConfiguration;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.StreamContext;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
@@ -56,7 +60,7 @@ class RealPresetsTest extends ApiTest {
         tenant = Tenant.signedUp(base, "endusers");
         byte[] file = new byte[3_000_000];
         fillAccount(file);
-        registerKey();
+        registerKey(PRESETS);
         try (RealConnection client = connect(List.of("id:alice"))) {
             Connection alice = client.connection();
             alice.keyValue("user-alice").put("theme", "dark");
@@ -89,9 +93,41 @@ class RealPresetsTest extends ApiTest {
     }
 
     @Test
+    void aPublisherGetsItsAcknowledgementsAndNoOtherClientsAnswers() throws Exception {
+        tenant = Tenant.signedUp(base, "clicks");
+        create("/streams", Map.of("name", "CLICKS", "subjects", List.of("clicks.>"), "max_bytes", 1_000_000));
+        registerKey(List.of(Map.of("kind", "publish", "subjects", List.of("clicks.>"))));
+        try (RealConnection client = connect(List.of(), "_INBOX")) {
+            assertThat(client.connection().jetStream().publish("clicks.a", new byte[1]).getSeqno()).isEqualTo(1);
+            client.connection().subscribe("_INBOX.>");
+            assertRefused("_INBOX.>");
+        }
+    }
+
+    @Test
+    void anEndUserCatchesUpOnItsOwnEventsOnly() throws Exception {
+        tenant = Tenant.signedUp(base, "catchup");
+        fillAccount(new byte[1]);
+        registerKey(List.of(
+                Map.of("kind", "inbox"),
+                Map.of("kind", "subscribe", "subjects", List.of("mail.{{tag(id)}}")),
+                Map.of("kind", "consume", "stream", "MAIL")));
+        try (RealConnection client = connect(List.of("id:alice"))) {
+            StreamContext mail = client.connection().getStreamContext("MAIL");
+            assertThat(mail.createOrderedConsumer(new OrderedConsumerConfiguration().filterSubject("mail.alice"))
+                            .next(LIMIT)
+                            .getSubject())
+                    .isEqualTo("mail.alice");
+            ConsumerConfiguration bobs = ConsumerConfiguration.builder().durable("bobs").filterSubject("mail.bob").build();
+            assertThatThrownBy(() -> mail.createOrUpdateConsumer(bobs)).hasMessageContaining("may subscribe to");
+            assertThatThrownBy(() -> mail.getConsumerContext("alice")).hasMessageContaining("consumer not found");
+        }
+    }
+
+    @Test
     void aUserWithoutTheTagHasNoInbox() throws Exception {
         tenant = Tenant.signedUp(base, "untagged");
-        registerKey();
+        registerKey(PRESETS);
         try (RealConnection client = connect(List.of())) {
             client.connection().subscribe("_INBOX_alice.>");
             assertRefused("_INBOX_alice.>");
@@ -112,10 +148,10 @@ class RealPresetsTest extends ApiTest {
         }
     }
 
-    private void registerKey() {
+    private void registerKey(List<? extends Map<String, ?>> presets) {
         create(
                 "/signing-key-groups",
-                Map.of("name", "users", "public_key", signer.publicKey(), "template", Map.of("presets", PRESETS)));
+                Map.of("name", "users", "public_key", signer.publicKey(), "template", Map.of("presets", presets)));
         Await.until(
                 LIMIT,
                 () -> "synced".equals(tenant.api().get(tenant.accountPath()).text("sync.state")) ? tenant : null);
@@ -129,6 +165,10 @@ class RealPresetsTest extends ApiTest {
     }
 
     private RealConnection connect(List<String> tags) throws Exception {
+        return connect(tags, "_INBOX_alice");
+    }
+
+    private RealConnection connect(List<String> tags, String inboxPrefix) throws Exception {
         NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
         String account = tenant.api().get(tenant.accountPath()).text("public_key");
         String jwt = JwtEncoder.encode(
@@ -136,7 +176,7 @@ class RealPresetsTest extends ApiTest {
         return new RealConnection(Nats.connect(Options.builder()
                 .server(RealBrokerResource.nodeUrl())
                 .authHandler(Nats.staticCredentials(CredentialsFile.write(jwt, user.seed())))
-                .inboxPrefix("_INBOX_alice")
+                .inboxPrefix(inboxPrefix)
                 .errorListener(new ErrorListener() {
                     @Override
                     public void errorOccurred(Connection connection, String error) {

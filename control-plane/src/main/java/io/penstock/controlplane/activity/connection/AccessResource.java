@@ -96,6 +96,7 @@ public class AccessResource {
                         "deny_rule",
                         "not_in_allow_list",
                         "other_queue",
+                        "other_inboxes",
                         "reserved",
                         "restricted",
                         "login_refused"

@@ -25,7 +25,6 @@ import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
-import io.penstock.controlplane.tenants.group.IdTags;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.controlplane.tenants.group.TemplateCheck;
 import io.penstock.support.problem.ErrorCode;
@@ -74,6 +73,7 @@ public class GroupResource {
     private final FirstSync firstSync;
     private final CredentialViews views;
     private final TemplateCheck check;
+    private final UserIds userIds;
     private final SyncQueue queue;
     private final Locator locator;
     private final Commands commands;
@@ -91,6 +91,7 @@ public class GroupResource {
             FirstSync firstSync,
             CredentialViews views,
             TemplateCheck check,
+            UserIds userIds,
             SyncQueue queue,
             Locator locator,
             Commands commands,
@@ -108,6 +109,7 @@ public class GroupResource {
         this.firstSync = firstSync;
         this.views = views;
         this.check = check;
+        this.userIds = userIds;
         this.queue = queue;
         this.locator = locator;
         this.commands = commands;
@@ -249,11 +251,7 @@ public class GroupResource {
         if (commands.changes(outcome).isEmpty()) {
             return outcome;
         }
-        IdTags idTags = IdTags.of(outcome.after().template());
-        if (!idTags.equals(IdTags.of(before.template()))) {
-            users.list("groupId = ?1 and deletedAt is null and tags <> ''", id)
-                    .forEach(user -> idTags.check("template", user.name, UserTags.read(user.tags)));
-        }
+        userIds.checkTemplate(row, before.template());
         row.updatedAt = clock.instant();
         groups.flush();
         touch(row);

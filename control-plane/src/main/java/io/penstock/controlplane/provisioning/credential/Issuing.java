@@ -50,6 +50,7 @@ public class Issuing {
     private final AccountService accountService;
     private final FirstSync firstSync;
     private final TopicChanges topicChanges;
+    private final UserIds userIds;
     private final Locator locator;
     private final Audit audit;
     private final RequestInfo request;
@@ -65,6 +66,7 @@ public class Issuing {
             AccountService accountService,
             FirstSync firstSync,
             TopicChanges topicChanges,
+            UserIds userIds,
             Locator locator,
             Audit audit,
             RequestInfo request,
@@ -80,6 +82,7 @@ public class Issuing {
         this.accountService = accountService;
         this.firstSync = firstSync;
         this.topicChanges = topicChanges;
+        this.userIds = userIds;
         this.locator = locator;
         this.audit = audit;
         this.request = request;
@@ -166,6 +169,7 @@ public class Issuing {
             scope.require(Permission.SIGNING_KEYS_WRITE);
         }
         Users.checkName(user.name);
+        userIds.checkIssue(user);
         if (user.disabled) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The user is disabled. Set disabled to false first.");
         }

@@ -121,6 +121,11 @@ public class Revoking implements DueHandler {
 
     @Override
     public void run(DueTasks.Task task) {
+        revokeInBackground(task, "system:rotation", "rotated");
+    }
+
+    /** Revokes the issuance that the task names. */
+    void revokeInBackground(DueTasks.Task task, String actor, String reason) {
         InTransaction background = new InTransaction() {
             @Override
             public <T> T run(Function<Scope, T> work) {
@@ -129,10 +134,10 @@ public class Revoking implements DueHandler {
         };
         int revoked = revoke(
                 background,
-                new AccountService.Reason("system:rotation", "credential.revoke", ids.next("req")),
+                new AccountService.Reason(actor, "credential.revoke", ids.next("req")),
                 task.accountId(),
                 List.of(task.ref()),
-                "rotated");
+                reason);
         if (revoked > 0) {
             background.run(scope -> {
                 IssuanceEntity row = issuances.get(scope, task.ref());
@@ -140,7 +145,7 @@ public class Revoking implements DueHandler {
                         scope,
                         "credential.revoked",
                         "/v1/users/" + row.userId,
-                        Map.of("user", row.userName, "issuances", 1, "reason", "rotated"));
+                        Map.of("user", row.userName, "issuances", 1, "reason", reason));
                 return null;
             });
         }

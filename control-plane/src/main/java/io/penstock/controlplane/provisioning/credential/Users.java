@@ -15,7 +15,6 @@ import io.penstock.controlplane.tenants.account.CalloutRows;
 import io.penstock.controlplane.tenants.account.RateLimitsPatch;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
-import io.penstock.controlplane.tenants.group.IdTags;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -37,6 +36,7 @@ public class Users {
     private final CredentialViews views;
     private final AccountService accountService;
     private final TopicChanges topicChanges;
+    private final UserIds userIds;
     private final Locator locator;
     private final Audit audit;
     private final Ids ids;
@@ -50,6 +50,7 @@ public class Users {
             CredentialViews views,
             AccountService accountService,
             TopicChanges topicChanges,
+            UserIds userIds,
             Locator locator,
             Audit audit,
             Ids ids,
@@ -63,6 +64,7 @@ public class Users {
         this.views = views;
         this.accountService = accountService;
         this.topicChanges = topicChanges;
+        this.userIds = userIds;
         this.locator = locator;
         this.audit = audit;
         this.ids = ids;
@@ -95,7 +97,7 @@ public class Users {
         user.disabled = settings.disabled() != null && settings.disabled();
         user.jwtTtl = settings.jwtTtl();
         user.tags = settings.tags() == null ? "" : UserTags.write(settings.tags());
-        checkTags(user, group);
+        userIds.checkNewTags(user, List.of());
         user.rateLimits = RateLimitsPatch.apply(settings.rateLimits(), RateLimits.NONE);
         user.createdAt = clock.instant();
         user.updatedAt = user.createdAt;
@@ -103,12 +105,6 @@ public class Users {
         users.persistAndFlush(user);
         audit.success(scope, "user.created", "/v1/users/" + user.id, Map.of("name", user.name, "group", group.name));
         return user;
-    }
-
-    private void checkTags(UserEntity user, GroupEntity group) {
-        if (!user.tags.isEmpty()) {
-            IdTags.of(views.group(group).template()).check("tags", user.name, UserTags.read(user.tags));
-        }
     }
 
     /** The broker opens connectors' consumers to a user with a connector's name. */
@@ -146,7 +142,7 @@ public class Users {
             if (!tags.equals(row.tags)) {
                 changed.put("tags", UserTags.read(tags));
                 row.tags = tags;
-                checkTags(row, groups.get(scope, row.groupId));
+                userIds.checkNewTags(row, before.tags());
             }
         }
         RateLimits rates = RateLimitsPatch.apply(patch.rateLimits(), row.rateLimits);

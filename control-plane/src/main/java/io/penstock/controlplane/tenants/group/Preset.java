@@ -12,7 +12,7 @@ public record Preset(
         @Doc(
                 value = "`publish` includes requests and stream acknowledgements. `respond` subscribes and "
                         + "answers each request once. Writing includes reading. `inbox` gives each user a private inbox, "
-                        + "which replaces the shared `_INBOX.>` of the other presets.",
+                        + "instead of those that clients choose below `_INBOX.`.",
                 required = true)
         Kind kind,
 
@@ -24,7 +24,7 @@ public record Preset(
 
         @Nullable
         @Doc(
-                "For `consume`. Without it, users may also create and delete consumers of the stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
+                "For `consume`. Without it, users may also create and delete consumers of the stream. In a group with `inbox` or with per-user subjects to subscribe to, they reach only their own consumers, on subjects that they may subscribe to. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
         String consumer,
 
         @Nullable @Doc("For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")

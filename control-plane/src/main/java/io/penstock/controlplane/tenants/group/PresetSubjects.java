@@ -1,12 +1,12 @@
 package io.penstock.controlplane.tenants.group;
 
+import java.util.stream.IntStream;
+import io.penstock.claims.PresetMarks;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The subjects that NATS clients use for what a preset allows. */
 final class PresetSubjects {
-    private static final String SHARED_INBOX = "_INBOX.>";
-
     /** It lies outside the shared inbox, so other groups cannot read it and no id can name a connector's inbox. */
     private static final String OWN_INBOX = "_INBOX_{{tag(id)}}.>";
 
@@ -18,31 +18,33 @@ final class PresetSubjects {
     private PresetSubjects() {}
 
     /** The same requests from a client that names the JetStream domain. A wildcard would open edge sites' domains too. */
-    static List<String> publishInDomain(Preset preset, String domain) {
+    static List<String> publishInDomain(Preset preset, List<String> userIds, String domain) {
         if (preset.kind().takesSubjects()) {
             return List.of();
         }
-        return publish(preset).stream()
+        return publish(preset, userIds).stream()
                 .filter(subject -> subject.startsWith(API) || subject.startsWith("$KV."))
+                .filter(subject -> !subject.startsWith(PresetMarks.ownConsumers(preset.stream())))
                 .map(subject -> subject.startsWith(API) ? subject.substring(API.length()) : subject)
                 .map(request -> "$JS." + domain + ".API." + request)
                 .toList();
     }
 
-    static List<String> publish(Preset preset) {
+    /** @param userIds the functions that tell the group's users apart; empty if they share everything */
+    static List<String> publish(Preset preset, List<String> userIds) {
         String kv = "KV_" + preset.bucket();
         String objects = "OBJ_" + preset.bucket();
         return switch (preset.kind()) {
             case PUBLISH -> preset.subjects();
             case SUBSCRIBE, RESPOND, INBOX -> List.of();
             case CONSUME ->
-                preset.consumer() == null ? anyConsumer(preset.stream()) : consumer(preset.stream(), preset.consumer());
+                preset.consumer() != null ? consumer(preset.stream(), preset.consumer()) : userIds.isEmpty() ? anyConsumer(preset.stream()) : ownConsumers(preset.stream(), userIds);
             case READ_KV -> readBucket(kv);
-            case WRITE_KV -> with(useBucket(kv), "$KV." + preset.bucket() + ".>");
+            case WRITE_KV -> with(readBucket(kv), "$KV." + preset.bucket() + ".>");
             case READ_OBJECTS -> readBucket(objects);
             // Replacing or deleting an object purges its chunks.
             case WRITE_OBJECTS ->
-                with(useBucket(objects), "$O." + preset.bucket() + ".>", API + "STREAM.PURGE." + objects);
+                with(readBucket(objects), "$O." + preset.bucket() + ".>", API + "STREAM.PURGE." + objects);
         };
     }
 
@@ -51,7 +53,7 @@ final class PresetSubjects {
             case SUBSCRIBE -> preset.subjects();
             case RESPOND -> with(preset.subjects(), DISCOVERY);
             case INBOX -> preset.subjects() == null ? List.of(OWN_INBOX) : preset.subjects();
-            default -> ownInbox ? List.of() : List.of(SHARED_INBOX);
+            default -> ownInbox ? List.of() : List.of(PresetMarks.SHARED_INBOX);
         };
     }
 
@@ -90,12 +92,24 @@ final class PresetSubjects {
                 API + "CONSUMER.DELETE." + stream + ".*");
     }
 
-    private static List<String> anyConsumer(String stream) {
+    private static List<String> consumersByName(String stream) {
         return with(
                 union(consumer(stream, "*"), orderedConsumers(stream)),
-                API + "CONSUMER.DURABLE.CREATE." + stream + ".*",
-                API + "CONSUMER.NAMES." + stream,
-                API + "CONSUMER.LIST." + stream);
+                API + "CONSUMER.DURABLE.CREATE." + stream + ".*");
+    }
+
+    private static List<String> anyConsumer(String stream) {
+        return with(consumersByName(stream), API + "CONSUMER.NAMES." + stream, API + "CONSUMER.LIST." + stream);
+    }
+
+    /** Each id has its position in the mark, so that users with one value under different keys stay apart. */
+    private static List<String> ownConsumers(String stream, List<String> userIds) {
+        String mark = PresetMarks.ownConsumers(stream);
+        return union(
+                with(consumersByName(stream), mark),
+                IntStream.range(0, userIds.size())
+                        .mapToObj(i -> mark + "." + i + "." + userIds.get(i))
+                        .toList());
     }
 
     /** Watching, listing and downloading use ordered consumers. */
@@ -105,10 +119,6 @@ final class PresetSubjects {
                 API + "DIRECT.GET." + stream,
                 API + "DIRECT.GET." + stream + ".>",
                 API + "STREAM.MSG.GET." + stream);
-    }
-
-    private static List<String> useBucket(String stream) {
-        return union(anyConsumer(stream), readBucket(stream));
     }
 
     private static List<String> with(List<String> subjects, String... more) {

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.group;
 
+import java.util.stream.Stream;
+import io.penstock.claims.PresetMarks;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import jakarta.annotation.Nullable;
@@ -100,12 +102,16 @@ public record ScopeTemplate(
         }
         Set<String> publishing = new LinkedHashSet<>(own.publish().allow());
         Set<String> subscribing = new LinkedHashSet<>(own.subscribe().allow());
+        List<String> userIds = own.userIds();
         for (Preset preset : own.presets()) {
-            publishing.addAll(PresetSubjects.publish(preset));
-            domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, name)));
+            publishing.addAll(PresetSubjects.publish(preset, userIds));
+            domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, userIds, name)));
             subscribing.addAll(PresetSubjects.subscribe(preset, own.has(Preset.Kind.INBOX)));
         }
         publishing.add(OWN_INFO);
+        if (subscribing.stream().anyMatch(ScopeTemplate::reachesInboxes) && !own.asksForAllInboxes()) {
+            subscribing.add(PresetMarks.OWN_INBOXES);
+        }
         return own.with(
                 new PermissionSet(
                         new SubjectPermission(
@@ -114,6 +120,30 @@ public record ScopeTemplate(
                                 List.copyOf(subscribing), own.subscribe().deny()),
                         responses == null && own.has(Preset.Kind.RESPOND) ? ONE_RESPONSE : responses),
                 List.of());
+    }
+
+    private static boolean reachesInboxes(String entry) {
+        return entry.equals(PresetMarks.SHARED_INBOX) || entry.startsWith(">") || entry.startsWith("*");
+    }
+
+    /** Whether the tenant wrote that users may read every inbox. A preset's wildcard does not say so. */
+    private boolean asksForAllInboxes() {
+        return subscribe.allow().stream().anyMatch(List.of(">", "*.>", PresetMarks.SHARED_INBOX)::contains)
+                || subjectsOf(Preset.Kind.SUBSCRIBE).anyMatch(PresetMarks.SHARED_INBOX::equals);
+    }
+
+    /** The functions that give each user its own inbox, or else its own subjects to subscribe to. */
+    private List<String> userIds() {
+        Stream<String> subjects = has(Preset.Kind.INBOX)
+                ? subjectsOf(Preset.Kind.INBOX)
+                : Stream.concat(subjectsOf(Preset.Kind.SUBSCRIBE), subscribe.allow().stream());
+        return subjects.flatMap(TemplateFunctions::ofUser).distinct().sorted().toList();
+    }
+
+    private Stream<String> subjectsOf(Preset.Kind kind) {
+        return presets.stream()
+                .filter(preset -> preset.kind() == kind)
+                .flatMap(preset -> PresetSubjects.subscribe(preset, true).stream());
     }
 
     private boolean has(Preset.Kind kind) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.group;
 
+import java.util.stream.Stream;
 import java.util.regex.Pattern;
 
 /** The functions that the broker fills in for each user. It refuses all users of a template that has any other. */
@@ -15,6 +16,11 @@ final class TemplateFunctions {
             "\\{\\{ *(account-)?(name\\(\\)|subject\\(\\)|tag\\([^{}]+\\)) *}}", Pattern.CASE_INSENSITIVE);
 
     private TemplateFunctions() {}
+
+    /** The calls in a subject whose result depends on the user. */
+    static Stream<String> ofUser(String subject) {
+        return KNOWN.matcher(subject).results().filter(call -> call.group(1) == null).map(call -> call.group().replace(" ", ""));
+    }
 
     static boolean isMistyped(String subject) {
         String rest = KNOWN.matcher(subject).replaceAll("x");

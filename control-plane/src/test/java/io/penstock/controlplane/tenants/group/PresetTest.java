@@ -28,7 +28,44 @@ class PresetTest {
         assertThat(listener.subscribe().allow()).containsExactly("prices.>");
         ScopeTemplate writer = template(new Preset(Kind.PUBLISH, List.of("orders.>"), null, null, null))
                 .compiled();
-        assertThat(writer.subscribe().allow()).containsExactly("_INBOX.>");
+        assertThat(writer.subscribe().allow()).containsExactly("_INBOX.>", "_INBOX.$OWN");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            prices.>, prices.>, true
+            >,        prices.>, true
+            prices.>, *.events, true
+            prices.>, _INBOX.x, true
+            _INBOX.>, prices.>, false
+            prices.>, _INBOX.>, false
+            prices.>, >,        false
+            """)
+    void allInboxesAreOpenOnlyIfTheTenantWroteSo(String ofPreset, String ofList, boolean marked) {
+        List<Preset> presets = List.of(
+                new Preset(Kind.PUBLISH, List.of("clicks.>"), null, null, null),
+                new Preset(Kind.SUBSCRIBE, List.of(ofPreset), null, null, null));
+        SubjectPermission listed = new SubjectPermission(List.of(ofList), null);
+        ScopeTemplate template = new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets);
+        assertThat(template.compiled().subscribe().allow().contains("_INBOX.$OWN")).isEqualTo(marked);
+    }
+
+    @Test
+    void onlyEndUsersAreKeptToTheirOwnConsumers() {
+        Preset consume = new Preset(Kind.CONSUME, null, "S", null, null);
+        Preset mine = new Preset(Kind.SUBSCRIBE, List.of("u.{{name()}}.{{account-name()}}"), null, null, null);
+        String mark = "$JS.API.CONSUMER.CREATE.S.$OWN";
+        assertThat(marks(template(consume, LISTEN))).isEmpty();
+        assertThat(marks(template(consume, mine))).containsExactly(mark, mark + ".0.{{name()}}");
+        ScopeTemplate withInbox = template(consume, mine, new Preset(Kind.INBOX, null, null, null, null));
+        assertThat(marks(withInbox)).containsExactly(mark, mark + ".0.{{tag(id)}}");
+        assertThat(mayPublish(withInbox, "$JS.API.CONSUMER.LIST.S")).isFalse();
+    }
+
+    private static List<String> marks(ScopeTemplate template) {
+        return template.compiled(Optional.of("hub")).publish().allow().stream()
+                .filter(subject -> subject.contains("$OWN"))
+                .toList();
     }
 
     @Test
@@ -57,12 +94,13 @@ class PresetTest {
             $JS.API.DIRECT.GET.KV_b.$KV.b.k   | [READ_KV, WRITE_KV]
             $JS.API.STREAM.MSG.GET.KV_b       | [READ_KV, WRITE_KV]
             $JS.API.CONSUMER.CREATE.KV_b.c    | [READ_KV, WRITE_KV]
-            $JS.API.CONSUMER.LIST.KV_b        | [WRITE_KV]
+            $JS.API.CONSUMER.LIST.KV_b        | []
             $KV.b.k                           | [WRITE_KV]
             $JS.API.STREAM.PURGE.KV_b         | []
             $JS.API.DIRECT.GET.OBJ_b          | [READ_OBJECTS, WRITE_OBJECTS]
             $JS.API.CONSUMER.CREATE.OBJ_b     | [READ_OBJECTS, WRITE_OBJECTS]
-            $JS.API.CONSUMER.MSG.NEXT.OBJ_b.c | [WRITE_OBJECTS]
+            $JS.API.CONSUMER.MSG.NEXT.OBJ_b.c | []
+            $JS.ACK.KV_b.c.1.2.3.4.5          | []
             $O.b.C.chunk                      | [WRITE_OBJECTS]
             $JS.API.STREAM.PURGE.OBJ_b        | [WRITE_OBJECTS]
             $JS.API.STREAM.DELETE.OBJ_b       | []
