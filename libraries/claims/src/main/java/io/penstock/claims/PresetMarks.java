@@ -1,8 +1,8 @@
 package io.penstock.claims;
 
 /**
- * Entries of an allow list that narrow its other entries, because no subject pattern can say "the client's own". Each lies within
- * what it narrows, so a server that does not know them admits the same clients.
+ * Entries of an allow list that narrow its other entries, because no subject pattern can say "the client's own". A server that does
+ * not know them reads them as subjects that nobody uses, and so admits the same clients.
  */
 public final class PresetMarks {
     /** Where clients get their replies by default. */
@@ -10,6 +10,9 @@ public final class PresetMarks {
 
     /** With this subscribe entry, {@link #SHARED_INBOX} and leading wildcards cover only an inbox that the client names. */
     public static final String OWN_INBOXES = "_INBOX.$OWN";
+
+    /** With this publish entry, leading wildcards cover no subject of JetStream, its buckets or the system. */
+    public static final String NO_SERVICES = "$JS.$NAMED";
 
     /** Begins the publish entries of {@link #ownConsumers}. The stream's name and {@link #OWN_TOKEN} follow. */
     public static final String CREATE_PREFIX = "$JS.API.CONSUMER.CREATE.";

@@ -41,6 +41,8 @@ public record ScopeTemplate(
     /** What a client may ask the system account through its own account: about itself. */
     static final String OWN_INFO = "$SYS.REQ.USER.INFO";
 
+    private static final Set<String> EVERYTHING = Set.of(">", "*.>");
+
     public static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
 
     /** Subjects; an empty allow list allows everything that is not denied. */
@@ -109,6 +111,10 @@ public record ScopeTemplate(
             subscribing.addAll(PresetSubjects.subscribe(preset, own.has(Preset.Kind.INBOX)));
         }
         publishing.add(OWN_INFO);
+        if (publishing.stream().anyMatch(ScopeTemplate::startsWithWildcard)
+                && own.publish().allow().stream().noneMatch(EVERYTHING::contains)) {
+            publishing.add(PresetMarks.NO_SERVICES);
+        }
         if (subscribing.stream().anyMatch(ScopeTemplate::reachesInboxes) && !own.asksForAllInboxes()) {
             subscribing.add(PresetMarks.OWN_INBOXES);
         }
@@ -123,12 +129,17 @@ public record ScopeTemplate(
     }
 
     private static boolean reachesInboxes(String entry) {
-        return entry.equals(PresetMarks.SHARED_INBOX) || entry.startsWith(">") || entry.startsWith("*");
+        return entry.equals(PresetMarks.SHARED_INBOX) || startsWithWildcard(entry);
+    }
+
+    private static boolean startsWithWildcard(String entry) {
+        return entry.startsWith(">") || entry.startsWith("*");
     }
 
     /** Whether the tenant wrote that users may read every inbox. A preset's wildcard does not say so. */
     private boolean asksForAllInboxes() {
-        return subscribe.allow().stream().anyMatch(List.of(">", "*.>", PresetMarks.SHARED_INBOX)::contains)
+        return subscribe.allow().stream().anyMatch(EVERYTHING::contains)
+                || subscribe.allow().contains(PresetMarks.SHARED_INBOX)
                 || subjectsOf(Preset.Kind.SUBSCRIBE).anyMatch(PresetMarks.SHARED_INBOX::equals);
     }
 

@@ -51,6 +51,15 @@ class PresetTest {
     }
 
     @Test
+    void aWildcardIncludesJetStreamOnlyInAnAllowList() {
+        List<Preset> all = List.of(new Preset(Kind.PUBLISH, List.of(">"), null, null, null));
+        assertThat(template(all.getFirst()).compiled().publish().allow()).contains("$JS.$NAMED");
+        SubjectPermission listed = new SubjectPermission(List.of(">"), null);
+        ScopeTemplate written = new ScopeTemplate(listed, null, null, null, null, null, null, null, null, all);
+        assertThat(written.compiled().publish().allow()).doesNotContain("$JS.$NAMED");
+    }
+
+    @Test
     void onlyEndUsersAreKeptToTheirOwnConsumers() {
         Preset consume = new Preset(Kind.CONSUME, null, "S", null, null);
         Preset mine = new Preset(Kind.SUBSCRIBE, List.of("u.{{name()}}.{{account-name()}}"), null, null, null);

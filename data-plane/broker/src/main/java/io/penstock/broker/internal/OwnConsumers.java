@@ -31,13 +31,12 @@ public final class OwnConsumers {
 
     private static final int OWNER_CHARS = 22;
 
-    private final List<String> allow;
+    private final PublishRights rights;
     private final Map<String, String> ownerByStream = new HashMap<>();
 
-    /** @param allow the subjects that the user may publish to */
-    public OwnConsumers(List<String> allow) {
-        this.allow = allow;
-        for (String entry : allow) {
+    public OwnConsumers(PublishRights rights) {
+        this.rights = rights;
+        for (String entry : rights.allow()) {
             if (entry.startsWith(PresetMarks.CREATE_PREFIX) && entry.contains(PresetMarks.OWN_TOKEN)) {
                 String[] tokens =
                         entry.substring(PresetMarks.CREATE_PREFIX.length()).split("\\.", 3);
@@ -67,7 +66,7 @@ public final class OwnConsumers {
         String prefix = "$JS.API.CONSUMER." + request + "." + stream + ".";
         String subject = prefix + consumer;
         List<String> narrowed = List.of(prefix + "*", prefix + ">", PresetMarks.ownConsumers(stream));
-        return allow.stream().anyMatch(entry -> Subjects.isSubset(subject, entry) && !narrowed.contains(entry))
+        return rights.entriesFor(subject).stream().anyMatch(entry -> Subjects.isSubset(subject, entry) && !narrowed.contains(entry))
                 ? null
                 : owner;
     }

@@ -1,5 +1,6 @@
 package io.penstock.broker.internal;
 
+import io.penstock.claims.PresetMarks;
 import io.penstock.protocol.Subjects;
 import java.util.List;
 
@@ -12,13 +13,25 @@ public record PublishRights(boolean needsAllow, List<String> allow, List<String>
     public static final PublishRights ALL = new PublishRights(false, List.of(), List.of());
     public static final PublishRights NONE = new PublishRights(true, List.of(), List.of());
 
+    private static final List<String> SERVICES = List.of("$JS.", "$KV.", "$O.", "$SYS.");
+
     public PublishRights {
         allow = List.copyOf(allow);
         deny = List.copyOf(deny);
     }
 
     public boolean allows(String subject) {
-        return (!needsAllow || anyCovers(allow, subject)) && !anyCovers(deny, subject);
+        return (!needsAllow || anyCovers(entriesFor(subject), subject)) && !anyCovers(deny, subject);
+    }
+
+    /** The allow entries that count for this subject; see {@link PresetMarks#NO_SERVICES}. */
+    public List<String> entriesFor(String subject) {
+        if (!subject.startsWith("$")
+                || !allow.contains(PresetMarks.NO_SERVICES)
+                || SERVICES.stream().noneMatch(subject::startsWith)) {
+            return allow;
+        }
+        return allow.stream().filter(entry -> entry.startsWith("$")).toList();
     }
 
     /** Whether every subject of the pattern is allowed. */

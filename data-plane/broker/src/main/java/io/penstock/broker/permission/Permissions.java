@@ -85,7 +85,7 @@ public final class Permissions {
                 && responses == null
                 && publishRights.needsAllow()
                 && publish.allow().stream().noneMatch(entry -> Subjects.overlap(entry, PresetMarks.SHARED_INBOX));
-        this.ownConsumers = new OwnConsumers(publish.allow());
+        this.ownConsumers = new OwnConsumers(publishRights);
     }
 
     /**

@@ -41,6 +41,15 @@ class PermissionsTest {
     }
 
     @Test
+    void aPresetsWildcardPublishesToJetStreamOnlyWhereAnotherEntryNamesIt() {
+        Permissions preset = allowing(">", "$KV.own.>", "$JS.$NAMED");
+        List<String> services = List.of(
+                "$JS.API.STREAM.DELETE.S", "$JS.hub.API.DIRECT.GET.S", "$KV.b.k", "$O.b.M.k", "$SYS.REQ.ACCOUNT.PING.CONNZ");
+        assertThat(services).noneMatch(preset::canPublish).allMatch(WIDE::canPublish);
+        assertThat(List.of("orders.new", "$KV.own.k", "$SRV.PING")).allMatch(preset::canPublish);
+    }
+
+    @Test
     void aPresetsLeadingWildcardGetsOnlyTheInboxesThatAnotherEntryNames() {
         DenyFilter filter = allowing(">", "_INBOX.audit.>", "_INBOX.$OWN").denyFilter(">", null);
         assertThat(List.of("_INBOX.a.1", "_INBOX_bob.1", "_R_.x", "secret")).allMatch(filter::denies);

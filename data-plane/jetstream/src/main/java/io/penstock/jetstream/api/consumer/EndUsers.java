@@ -72,7 +72,7 @@ final class EndUsers {
         MessageOrigin origin = call.origin();
         return origin == null
                 ? null
-                : new OwnConsumers(origin.rights().allow())
+                : new OwnConsumers(origin.rights())
                         .requiredOwner(request, Subjects.fromUtf8(call.askedName(stream)), Subjects.fromUtf8(name));
     }
 
