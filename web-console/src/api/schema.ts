@@ -5778,7 +5778,7 @@ export interface components {
         AccessCheck: {
             allowed: boolean;
             /** @enum {string} */
-            reason: "allow_rule" | "no_allow_list" | "deny_rule" | "not_in_allow_list" | "other_queue" | "reserved" | "restricted" | "login_refused";
+            reason: "allow_rule" | "no_allow_list" | "deny_rule" | "not_in_allow_list" | "other_queue" | "other_inboxes" | "reserved" | "restricted" | "login_refused";
             rule: components["schemas"]["AccessRule"] | null;
             /** @description The cause of `restricted` and `login_refused`. */
             detail: string | null;
@@ -10696,7 +10696,7 @@ export interface components {
         };
         Preset: {
             /**
-             * @description `publish` includes requests and stream acknowledgements. `respond` subscribes and answers each request once. Writing includes reading. `inbox` gives each user a private inbox, which replaces the shared `_INBOX.>` of the other presets.
+             * @description `publish` includes requests and stream acknowledgements. `respond` subscribes and answers each request once. Writing includes reading. `inbox` gives each user a private inbox, instead of those that clients choose below `_INBOX.`.
              * @enum {string}
              */
             kind: "publish" | "subscribe" | "respond" | "consume" | "read_kv" | "write_kv" | "read_objects" | "write_objects" | "inbox";
@@ -10704,7 +10704,7 @@ export interface components {
             subjects?: string[] | null;
             /** @description For `consume`. */
             stream?: string | null;
-            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
+            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. In a group with `inbox` or with per-user subjects to subscribe to, they reach only their own consumers, on subjects that they may subscribe to. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             consumer?: string | null;
             /** @description For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             bucket?: string | null;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nats.client.api.OrderedConsumerConfiguration;
-import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.StreamContext;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.StreamContext;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.OrderedConsumerConfiguration;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
@@ -98,7 +98,11 @@ class RealPresetsTest extends ApiTest {
         create("/streams", Map.of("name", "CLICKS", "subjects", List.of("clicks.>"), "max_bytes", 1_000_000));
         registerKey(List.of(Map.of("kind", "publish", "subjects", List.of("clicks.>"))));
         try (RealConnection client = connect(List.of(), "_INBOX")) {
-            assertThat(client.connection().jetStream().publish("clicks.a", new byte[1]).getSeqno()).isEqualTo(1);
+            assertThat(client.connection()
+                            .jetStream()
+                            .publish("clicks.a", new byte[1])
+                            .getSeqno())
+                    .isEqualTo(1);
             client.connection().subscribe("_INBOX.>");
             assertRefused("_INBOX.>");
         }
@@ -118,7 +122,10 @@ class RealPresetsTest extends ApiTest {
                             .next(LIMIT)
                             .getSubject())
                     .isEqualTo("mail.alice");
-            ConsumerConfiguration bobs = ConsumerConfiguration.builder().durable("bobs").filterSubject("mail.bob").build();
+            ConsumerConfiguration bobs = ConsumerConfiguration.builder()
+                    .durable("bobs")
+                    .filterSubject("mail.bob")
+                    .build();
             assertThatThrownBy(() -> mail.createOrUpdateConsumer(bobs)).hasMessageContaining("may subscribe to");
             assertThatThrownBy(() -> mail.getConsumerContext("alice")).hasMessageContaining("consumer not found");
         }

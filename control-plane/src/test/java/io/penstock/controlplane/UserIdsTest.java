@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class UserIdsTest extends ApiTest {
     private static final String OWN_SUBJECTS = "presets:[{kind:'subscribe',subjects:['users.{{tag(id)}}.>']}]";
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private Tenant tenant;
     private ApiClient api;
@@ -59,7 +59,8 @@ class UserIdsTest extends ApiTest {
         user(tenant.group(), "id:K7Qz");
         assertRefused(patch("/v1/signing-key-groups/" + tenant.group(), "template:{" + OWN_SUBJECTS + "}"), "id:K7Qz");
         assertRefused(patch(tenant.accountPath(), "default_permissions:{publish:{allow:['{{tag(id)}}']}}"), "id:K7Qz");
-        assertThat(patch(tenant.accountPath(), "default_permissions:{publish:{allow:['{{tag(team)}}']}}").status())
+        assertThat(patch(tenant.accountPath(), "default_permissions:{publish:{allow:['{{tag(team)}}']}}")
+                        .status())
                 .isEqualTo(200);
         assertRefused(user(tenant.group(), "team:Blue"), "capital letters");
     }
@@ -78,7 +79,7 @@ class UserIdsTest extends ApiTest {
 
         assertThat(List.of(lower, colliding, alone))
                 .extracting(user -> api.get(user + "/issuances").text("data.0.state"))
-                .containsExactly("issued", "revoked", "issued");
+                .containsExactly("active", "revoked", "active");
         assertRefused(issue(colliding), "differs only in case");
         assertRefused(user(group, "id:ann"), "differs only in case");
         assertThat(issue(alone).status()).isEqualTo(201);

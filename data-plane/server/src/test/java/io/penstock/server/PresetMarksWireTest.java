@@ -59,7 +59,9 @@ class PresetMarksWireTest {
 
     private void addEndUser(String name, String subjects, String id) throws Exception {
         List<String> publishes = new ArrayList<>(List.of(
-                "$JS.ACK.EVENTS.*.*.*.*.*.*", PresetMarks.ownConsumers("EVENTS"), PresetMarks.ownConsumers("EVENTS") + id));
+                "$JS.ACK.EVENTS.*.*.*.*.*.*",
+                PresetMarks.ownConsumers("EVENTS"),
+                PresetMarks.ownConsumers("EVENTS") + id));
         for (String request : List.of(
                 "STREAM.INFO.EVENTS",
                 "CONSUMER.INFO.KV_b.*",
@@ -91,14 +93,20 @@ class PresetMarksWireTest {
             assertThat(put(alice, "wide", filter).toString()).contains("may subscribe to");
         }
         String name = "own-" + node;
-        assertThat(put(alice, name, "'filter_subjects':['users.alice.x','users.alice.y']").has("error")).isFalse();
-        assertThat(put(alice, name, "'filter_subject':'users.bob.>'").toString()).contains("may subscribe to");
+        assertThat(put(alice, name, "'filter_subjects':['users.alice.x','users.alice.y']")
+                        .has("error"))
+                .isFalse();
+        assertThat(put(alice, name, "'filter_subject':'users.bob.>'").toString())
+                .contains("may subscribe to");
 
         Message event = pull(alice, name, null).nextMessage(PATIENCE);
         assertThat(event.getSubject()).isEqualTo("users.alice.x");
         event.ack();
         backend.await("CONSUMER.INFO.EVENTS." + name, "/ack_floor/stream_seq", 1);
-        assertThat(ask(user("e1", "alice-phone"), "DELETE", name).path("success").asBoolean()).isTrue();
+        assertThat(ask(user("e1", "alice-phone"), "DELETE", name)
+                        .path("success")
+                        .asBoolean())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -109,11 +117,15 @@ class PresetMarksWireTest {
             TestingClient other = user("e0", creator);
             String name = creator + "-" + node;
             JsonNode created = put(other, name, "'filter_subject':'users.bob.>','ack_wait':3600000000000");
-            Headers forged = new Headers().put(OwnConsumers.HEADER, created.at("/config/metadata/_nats.owner").asText("x"));
+            Headers forged = new Headers()
+                    .put(
+                            OwnConsumers.HEADER,
+                            created.at("/config/metadata/_nats.owner").asText("x"));
 
             assertThat(ask(alice, "INFO", name).toString()).contains("consumer not found");
             assertThat(ask(alice, "DELETE", name).toString()).contains("consumer not found");
-            assertThat(put(alice, name, "'filter_subject':'users.alice.>'").toString()).contains("that it created");
+            assertThat(put(alice, name, "'filter_subject':'users.alice.>'").toString())
+                    .contains("that it created");
             pull(alice, name, forged);
             // The leader answers one connection's requests in their order.
             ask(alice, "INFO", name);
@@ -130,23 +142,32 @@ class PresetMarksWireTest {
     void aConsumerThatAnotherEntryNamesIsReadButNotChanged() throws Exception {
         put(backend, "named", "'filter_subject':'users.alice.>'");
         TestingClient alice = user("e1", "alice");
-        assertThat(pull(alice, "named", null).nextMessage(PATIENCE).getSubject()).isEqualTo("users.alice.x");
+        assertThat(pull(alice, "named", null).nextMessage(PATIENCE).getSubject())
+                .isEqualTo("users.alice.x");
         assertThat(ask(alice, "DELETE", "named").has("error")).isTrue();
     }
 
     @Test
     void aConsumerKeepsItsOwnerAndTheSubjectsThatItWasAllowed() throws Exception {
         TestingClient auditor = user("e1", "auditor");
-        assertThat(put(auditor, "all", "'description':'a'").at("/config/filter_subjects")).hasToString("[\"users.>\"]");
-        assertThat(put(backend, "all", "'description':'b','filter_subjects':['users.>']").has("error")).isFalse();
-        assertThat(ask(auditor, "INFO", "all").at("/config/description").asText()).isEqualTo("b");
-        assertThat(put(user("e1", "untagged"), "none", "'description':'a'").toString()).contains("lacks the tag");
+        assertThat(put(auditor, "all", "'description':'a'").at("/config/filter_subjects"))
+                .hasToString("[\"users.>\"]");
+        assertThat(put(backend, "all", "'description':'b','filter_subjects':['users.>']")
+                        .has("error"))
+                .isFalse();
+        assertThat(ask(auditor, "INFO", "all").at("/config/description").asText())
+                .isEqualTo("b");
+        assertThat(put(user("e1", "untagged"), "none", "'description':'a'").toString())
+                .contains("lacks the tag");
     }
 
     @Test
     void aBucketsReaderLearnsNoOtherWatchersInbox() throws Exception {
-        assertThat(backend.consumer("KV_b", "w", "'deliver_subject':'_INBOX.secret'").has("error")).isFalse();
-        assertThat(user("e1", "alice").ask("CONSUMER.INFO.KV_b.w", "").toString()).contains("consumer not found");
+        assertThat(backend.consumer("KV_b", "w", "'deliver_subject':'_INBOX.secret'")
+                        .has("error"))
+                .isFalse();
+        assertThat(user("e1", "alice").ask("CONSUMER.INFO.KV_b.w", "").toString())
+                .contains("consumer not found");
     }
 
     @Test
@@ -189,7 +210,8 @@ class PresetMarksWireTest {
         TestingClient client = tenant.connect(node, name);
         TestingSites.await(
                 name + " at " + node,
-                () -> client.request(API + "STREAM.INFO.EVENTS", null, "", PATIENCE).has("state"));
+                () -> client.request(API + "STREAM.INFO.EVENTS", null, "", PATIENCE)
+                        .has("state"));
         return client;
     }
 

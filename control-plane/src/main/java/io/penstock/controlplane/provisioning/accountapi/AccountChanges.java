@@ -195,7 +195,9 @@ public class AccountChanges {
         if (!change.made.isEmpty()) {
             outcome = outcome.audited("account.updated", "/v1/accounts/" + id, Audit.named(row.name, change.made));
         }
-        return change.made.containsKey("default_permissions") ? defaults.reach(id, change.before.defaultPermissions(), outcome) : outcome;
+        return change.made.containsKey("default_permissions")
+                ? defaults.reach(id, change.before.defaultPermissions(), outcome)
+                : outcome;
     }
 
     /** Takes the settings of an account over one by one, and notes what differs. */

@@ -1,12 +1,12 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import io.penstock.controlplane.tenants.group.PermissionSet;
-import io.penstock.controlplane.provisioning.credential.UserIds;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.provisioning.credential.UserIds;
 import io.penstock.controlplane.provisioning.credential.UserRepository;
 import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
+import io.penstock.controlplane.tenants.group.PermissionSet;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;

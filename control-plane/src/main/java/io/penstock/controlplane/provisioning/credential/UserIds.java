@@ -91,7 +91,8 @@ public class UserIds implements DueHandler {
             throw ProblemException.invalid(
                     "tags",
                     "conflict",
-                    collision.get() + ", so both would get the same subjects; give one of them another id in lower case");
+                    collision.get()
+                            + ", so both would get the same subjects; give one of them another id in lower case");
         }
     }
 

@@ -32,8 +32,7 @@ public record IdTags(Set<String> inPresets, Set<String> inSubjects) {
     }
 
     private static Set<String> keys(Stream<String> subjects) {
-        return subjects
-                .flatMap(subject -> CALL.matcher(subject).results())
+        return subjects.flatMap(subject -> CALL.matcher(subject).results())
                 .map(call -> call.group(1).strip().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }
@@ -63,13 +62,15 @@ public record IdTags(Set<String> inPresets, Set<String> inSubjects) {
 
     /** Whether two tags have different values, and are the same in a credential. */
     public static boolean collide(String one, String other) {
-        return JwtEncoder.signedTag(one).equals(JwtEncoder.signedTag(other)) && !value(one).equals(value(other));
+        return JwtEncoder.signedTag(one).equals(JwtEncoder.signedTag(other))
+                && !value(one).equals(value(other));
     }
 
     /** Fails with 422 on {@code field} if one of the user's tags cannot be part of a subject. */
     public void check(String field, String user, List<String> tags) {
         for (String tag : tags) {
-            String named = "the tag " + tag + " of user " + user + " is part of the group's subjects, so it needs a value ";
+            String named =
+                    "the tag " + tag + " of user " + user + " is part of the group's subjects, so it needs a value ";
             if (isId(tag) && !TOKEN.matcher(value(tag).stripTrailing()).matches()) {
                 throw ProblemException.invalid(field, named + "without dots, blanks or wildcards");
             }

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.group;
 
-import java.util.stream.IntStream;
 import io.penstock.claims.PresetMarks;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The subjects that NATS clients use for what a preset allows. */
@@ -38,7 +38,9 @@ final class PresetSubjects {
             case PUBLISH -> preset.subjects();
             case SUBSCRIBE, RESPOND, INBOX -> List.of();
             case CONSUME ->
-                preset.consumer() != null ? consumer(preset.stream(), preset.consumer()) : userIds.isEmpty() ? anyConsumer(preset.stream()) : ownConsumers(preset.stream(), userIds);
+                preset.consumer() != null
+                        ? consumer(preset.stream(), preset.consumer())
+                        : userIds.isEmpty() ? anyConsumer(preset.stream()) : ownConsumers(preset.stream(), userIds);
             case READ_KV -> readBucket(kv);
             case WRITE_KV -> with(readBucket(kv), "$KV." + preset.bucket() + ".>");
             case READ_OBJECTS -> readBucket(objects);

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.tenants.group;
 
-import java.util.stream.Stream;
 import io.penstock.claims.PresetMarks;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -9,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What users of a signing-key group may do. Null fields take the open default of {@link #everything}. */
 @Schema(

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.tenants.group;
 
-import java.util.stream.Stream;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The functions that the broker fills in for each user. It refuses all users of a template that has any other. */
 final class TemplateFunctions {
@@ -19,7 +19,10 @@ final class TemplateFunctions {
 
     /** The calls in a subject whose result depends on the user. */
     static Stream<String> ofUser(String subject) {
-        return KNOWN.matcher(subject).results().filter(call -> call.group(1) == null).map(call -> call.group().replace(" ", ""));
+        return KNOWN.matcher(subject)
+                .results()
+                .filter(call -> call.group(1) == null)
+                .map(call -> call.group().replace(" ", ""));
     }
 
     static boolean isMistyped(String subject) {

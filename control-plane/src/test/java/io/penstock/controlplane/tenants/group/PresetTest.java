@@ -47,7 +47,8 @@ class PresetTest {
                 new Preset(Kind.SUBSCRIBE, List.of(ofPreset), null, null, null));
         SubjectPermission listed = new SubjectPermission(List.of(ofList), null);
         ScopeTemplate template = new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets);
-        assertThat(template.compiled().subscribe().allow().contains("_INBOX.$OWN")).isEqualTo(marked);
+        assertThat(template.compiled().subscribe().allow().contains("_INBOX.$OWN"))
+                .isEqualTo(marked);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.penstock.broker.client;
 
-import io.penstock.broker.routing.AuthorityRules;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
@@ -9,6 +8,7 @@ import io.penstock.broker.hold.WorkerHolds;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.reads.AckTimes;
+import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.RoutingAccount;

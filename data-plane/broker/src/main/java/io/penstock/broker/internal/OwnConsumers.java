@@ -2,9 +2,9 @@ package io.penstock.broker.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.claims.PresetMarks;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -66,7 +66,8 @@ public final class OwnConsumers {
         String prefix = "$JS.API.CONSUMER." + request + "." + stream + ".";
         String subject = prefix + consumer;
         List<String> narrowed = List.of(prefix + "*", prefix + ">", PresetMarks.ownConsumers(stream));
-        return rights.entriesFor(subject).stream().anyMatch(entry -> Subjects.isSubset(subject, entry) && !narrowed.contains(entry))
+        return rights.entriesFor(subject).stream()
+                        .anyMatch(entry -> Subjects.isSubset(subject, entry) && !narrowed.contains(entry))
                 ? null
                 : owner;
     }

@@ -154,7 +154,9 @@ public final class LinkRules {
                 && out.kept.stream().noneMatch(kept -> Subjects.overlap(kept, pattern))) {
             return null;
         }
-        return new DenyFilter(subject -> keeps(subject) || !permissions.canSubscribe(subject, queue) || permissions.isForeignInbox(pattern, subject, queue));
+        return new DenyFilter(subject -> keeps(subject)
+                || !permissions.canSubscribe(subject, queue)
+                || permissions.isForeignInbox(pattern, subject, queue));
     }
 
     /** Denials for messages that show another subject than the one they are routed by; null when there are none. */

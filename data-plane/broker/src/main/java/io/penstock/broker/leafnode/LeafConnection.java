@@ -1,6 +1,5 @@
 package io.penstock.broker.leafnode;
 
-import io.penstock.broker.routing.AuthorityRules;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.Account;
@@ -26,6 +25,7 @@ import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.FrameEncoder;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.LeafEndpoint;
 import io.penstock.broker.routing.LeafInterest;

@@ -108,7 +108,8 @@ final class AccessCheck {
             return denied(denial, rules.publish()).put("replies_allowed", permissions.responses() != null);
         }
         return allowed(
-                first(permissions.publishRights().entriesFor(subject), entry -> Subjects.isSubset(subject, entry)), rules.publish());
+                first(permissions.publishRights().entriesFor(subject), entry -> Subjects.isSubset(subject, entry)),
+                rules.publish());
     }
 
     /** @param queue null for a plain subscription */

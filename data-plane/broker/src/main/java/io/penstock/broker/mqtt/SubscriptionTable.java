@@ -1,8 +1,8 @@
 package io.penstock.broker.mqtt;
 
-import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.mqtt.MqttTopics;
@@ -116,8 +116,11 @@ final class SubscriptionTable {
         }
         return !permissions.isForeignInbox(">", subject, queue)
                 || Arrays.stream(slots)
-                        .filter(entry -> entry != null && entry.live() != null && entry.live().matches(subject))
-                        .anyMatch(entry -> !permissions.isForeignInbox(entry.live().patterns().getFirst(), subject, queue));
+                        .filter(entry -> entry != null
+                                && entry.live() != null
+                                && entry.live().matches(subject))
+                        .anyMatch(entry -> !permissions.isForeignInbox(
+                                entry.live().patterns().getFirst(), subject, queue));
     }
 
     private boolean markOverlaps(int slot, List<String> patterns) {

@@ -4,8 +4,8 @@ import static io.penstock.broker.permission.Inboxes.isInbox;
 import static io.penstock.broker.permission.Inboxes.startsWithWildcard;
 
 import io.penstock.broker.internal.OwnConsumers;
-import io.penstock.claims.PresetMarks;
 import io.penstock.broker.internal.PublishRights;
+import io.penstock.claims.PresetMarks;
 import io.penstock.protocol.Subjects;
 import java.util.List;
 import java.util.Objects;

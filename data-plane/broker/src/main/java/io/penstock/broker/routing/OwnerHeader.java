@@ -1,9 +1,9 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.transport.Slice;
 import io.penstock.broker.Connection;
 import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.sharing.HeaderBlock;
+import io.penstock.broker.transport.Slice;
 
 /** Tells a consumer's leader whose pull or acknowledgement it gets, if the sender may use only its {@link OwnConsumers}. */
 final class OwnerHeader {

@@ -265,8 +265,10 @@ class ManagementServicesTest {
                 .contains("other_queue", "\"rule\":\"mixed.a only\"");
         Permissions preset = new Permissions(
                 Permissions.Rules.NONE, new Permissions.Rules(List.of("_INBOX.>", "_INBOX.$OWN"), List.of()), null);
-        assertThat(check(user, preset, "subscribe", "_INBOX.*.*", null).toString()).contains("other_inboxes");
-        assertThat(check(user, preset, "subscribe", "_INBOX.a.*", null).toString()).contains("allow_rule");
+        assertThat(check(user, preset, "subscribe", "_INBOX.*.*", null).toString())
+                .contains("other_inboxes");
+        assertThat(check(user, preset, "subscribe", "_INBOX.a.*", null).toString())
+                .contains("allow_rule");
         assertThat(check(user, EMPTIED, "publish", "a", null).toString()).contains("not_in_allow_list");
         assertThat(check(user, REPLIER, "publish", "a", null).toString()).contains("\"replies_allowed\":true");
         assertThat(check(user, Permissions.NONE, "publish", "a", null).toString())

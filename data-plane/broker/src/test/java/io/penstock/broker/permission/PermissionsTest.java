@@ -44,7 +44,11 @@ class PermissionsTest {
     void aPresetsWildcardPublishesToJetStreamOnlyWhereAnotherEntryNamesIt() {
         Permissions preset = allowing(">", "$KV.own.>", "$JS.$NAMED");
         List<String> services = List.of(
-                "$JS.API.STREAM.DELETE.S", "$JS.hub.API.DIRECT.GET.S", "$KV.b.k", "$O.b.M.k", "$SYS.REQ.ACCOUNT.PING.CONNZ");
+                "$JS.API.STREAM.DELETE.S",
+                "$JS.hub.API.DIRECT.GET.S",
+                "$KV.b.k",
+                "$O.b.M.k",
+                "$SYS.REQ.ACCOUNT.PING.CONNZ");
         assertThat(services).noneMatch(preset::canPublish).allMatch(WIDE::canPublish);
         assertThat(List.of("orders.new", "$KV.own.k", "$SRV.PING")).allMatch(preset::canPublish);
     }

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.api.consumer;
 
 import io.penstock.broker.internal.Authority;
-import io.penstock.claims.PresetMarks;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.PublishRights;
+import io.penstock.claims.PresetMarks;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.Subjects;

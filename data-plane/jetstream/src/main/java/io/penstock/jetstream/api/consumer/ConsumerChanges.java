@@ -36,8 +36,7 @@ public final class ConsumerChanges {
     public void delete(ApiCall call, String streamName, String name) {
         Calls.expectEmpty(call);
         StreamLeader stream = Calls.stream(call, streamName);
-        stream.ledConsumers()
-                .forgetCopy(name, one -> checkDelete(call, streamName, one.name(), one.config()));
+        stream.ledConsumers().forgetCopy(name, one -> checkDelete(call, streamName, one.name(), one.config()));
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         checkDelete(call, streamName, name, config);
         byte[] body = new ByteWriter(32).text(name).toBytes();

@@ -211,7 +211,8 @@ public final class ConsumerCreation {
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
-        ConsumerConfig config = EndUsers.admit(call, parent, id, stored, BucketReaders.admit(call, stream.name(), id, wanted));
+        ConsumerConfig config =
+                EndUsers.admit(call, parent, id, stored, BucketReaders.admit(call, stream.name(), id, wanted));
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {

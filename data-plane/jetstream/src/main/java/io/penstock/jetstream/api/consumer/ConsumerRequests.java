@@ -1,8 +1,8 @@
 package io.penstock.jetstream.api.consumer;
 
-import io.penstock.broker.internal.OwnConsumers;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.PullBody;
 import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.Resent;
@@ -150,7 +150,9 @@ public final class ConsumerRequests {
         }
         StreamLeader owner = call.account().stream(stream);
         ConsumerConfig config = owner == null ? null : owner.ledConsumers().config(name);
-        if (config == null || owner.ledConsumers().isStandby(name) || !OwnConsumers.isOpenTo(config, Headers.value(call.headers(), OwnConsumers.HEADER))) {
+        if (config == null
+                || owner.ledConsumers().isStandby(name)
+                || !OwnConsumers.isOpenTo(config, Headers.value(call.headers(), OwnConsumers.HEADER))) {
             refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.consumer.ack;
 
-import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.Recipient;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
@@ -94,7 +94,9 @@ public final class AckInterest {
             boolean mayBeForeign = leafLinked
                     || StreamRole.of(config).isPromoted()
                     || context.account().remote().formerNames().isTaken(config);
-            if (receiver.takes(consumer) && isOpenTo(consumer, owner) && !context.account().awaitsSuccessor(config)) {
+            if (receiver.takes(consumer)
+                    && isOpenTo(consumer, owner)
+                    && !context.account().awaitsSuccessor(config)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
                     receiver.acknowledge(consumer, ack, reply, recipient, body, mayBeForeign);
                 }
