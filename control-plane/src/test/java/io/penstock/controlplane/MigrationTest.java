@@ -73,6 +73,10 @@ class MigrationTest {
                     + " values ('acct_1', 'A', 'org_1', true), ('acct_1', 'B', 'org_1', true)");
             flyway(url).target("610").load().migrate();
             statement.execute("update account set onboarding_dismissed_at = now()");
+            assertThat(statement.executeUpdate("delete from due_task where kind = 'account.sign'"))
+                    .isEqualTo(1);
+            statement.execute("update signing_key_group set template = '{\"presets\":[{\"kind\":\"inbox\"}]}'");
+            statement.execute("update broker_user set tags = 'id:K7Qz'");
             statement.execute(INVITATIONS);
             statement.execute("insert into app_user (id, sub, email, name, created_at, last_login_at, deleted_at)"
                     + " values ('usrp_3', 'gone', 'usrp_3@deleted.invalid', 'Deleted person', now(), now(), now())");
@@ -84,7 +88,7 @@ class MigrationTest {
             assertThat(one(statement, "select email from invitation where id = 'of_deleted'"))
                     .endsWith("@deleted.invalid");
             assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',' order by kind) from due_task"))
-                    .isEqualTo("account.sign acct_1,streams.protect acct_1");
+                    .isEqualTo("account.sign acct_1,issuance.check_id iss_1,streams.protect acct_1");
             Entitlement entitlement = new ObjectMapper()
                     .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .readValue(one(statement, "select document from entitlement"), Entitlement.class);
