@@ -54,6 +54,9 @@ public final class Checkpointer implements AutoCloseable {
     /** A paced round leaves the disk and the processor to the journal for at most this long between two parts. */
     private static final long MAX_PAUSE_NANOS = 50_000_000;
 
+    /** A group logs one failed checkpoint in this time. */
+    private static final long LOG_PAUSE_NANOS = 60_000_000_000L;
+
     private record Frozen(Checkpointed part, StreamStore.Checkpoint checkpoint) {}
 
     private final GroupLoop loop;
@@ -83,6 +86,9 @@ public final class Checkpointer implements AutoCloseable {
 
     /** The dirty parts that could wait in the last round. */
     private int canWait;
+
+    /** When a failed checkpoint was last logged; null for never. */
+    private Long loggedAt;
 
     private long lookedAtBytes;
     private double share;
@@ -330,7 +336,9 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     private void noteFailure(Checkpointed part, Exception cause) {
-        if (!removing) {
+        // A full disk fails every part in every round.
+        if (!removing && (loggedAt == null || loop.steady() - loggedAt >= LOG_PAUSE_NANOS)) {
+            loggedAt = loop.steady();
             LOG.error("checkpoint of {} failed: {}", part.name(), cause.toString());
         }
         if (parts.contains(part)) {

@@ -11,14 +11,26 @@ import java.util.Set;
  * @param responsive the peers that are known to be free of that cause
  * @param avoided the nodes, this one too, that are sick or were so lately
  * @param hears for each peer that this node hears, the nodes that the peer hears
+ * @param full the nodes, this one too, whose disks are at their reserve
  */
 public record Fitness(
         String cause,
         boolean cannotWrite,
         Set<String> responsive,
         Set<String> avoided,
-        Map<String, Set<String>> hears) {
+        Map<String, Set<String>> hears,
+        Set<String> full) {
     public static final Fitness ALL_WELL = new Fitness("", false, Set.of(), Set.of());
+
+    /** With room on all disks. */
+    public Fitness(
+            String cause,
+            boolean cannotWrite,
+            Set<String> responsive,
+            Set<String> avoided,
+            Map<String, Set<String>> hears) {
+        this(cause, cannotWrite, responsive, avoided, hears, Set.of());
+    }
 
     /** Without knowledge of the peers' links. */
     public Fitness(String cause, boolean cannotWrite, Set<String> responsive, Set<String> avoided) {

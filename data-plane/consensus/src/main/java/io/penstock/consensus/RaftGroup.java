@@ -2,6 +2,7 @@ package io.penstock.consensus;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * A replicated log with several replicas. As with {@link ReplicatedLog}, every method is called on the group's loop and
@@ -121,4 +122,14 @@ public interface RaftGroup extends ReplicatedLog {
      * once. It places nobody by itself: that is the balancer's, with {@link #transferLeadership}.
      */
     void preferLeaders(List<String> ranked);
+
+    /**
+     * Has this replica leave a disk's reserve free: there it refuses the entries that the group can commit without it.
+     * Called before {@link #start}.
+     *
+     * @return tells on any thread whether this replica leads a group in which no majority has room for messages
+     */
+    default BooleanSupplier keepReserve(DiskReserve reserve) {
+        return () -> false;
+    }
 }

@@ -11,7 +11,7 @@ package io.penstock.consensus;
  * @param lastSeenNanos nanoseconds since it was last heard, 0 for this node itself; -1 when never or not known
  * @param offline whether its node cannot be reached from here
  * @param snapshot null unless it is fetching one; only the leader knows
- * @param avoided whether its node is sick or was so lately, and therefore refuses to lead
+ * @param avoided whether its node is sick or was so lately, or lacks the disk space that a majority has; it should not lead
  */
 public record Replica(
         String node,

@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.StoreIdentity;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -27,7 +28,7 @@ public interface ClusterJoin {
      * @param groups gives the placement groups of each group loop
      */
     ClusterMember member(
-            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity);
+            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity, DiskSpace room);
 
     /** Bytes a second that snapshots and repairs may fetch to this node now; 0 for no limit. */
     long copyRate();

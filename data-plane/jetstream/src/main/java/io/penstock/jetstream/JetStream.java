@@ -128,7 +128,7 @@ public final class JetStream implements AutoCloseable {
         raft = join.raft(
                 storage.journal, options.disk(), options.storeDirectory().resolve("raft"));
         hosts.all().forEach(host -> groups.put(host, storage.placementGroups(host, raft, copies)));
-        member = join.member(hosts, groups::get, raft, storage.identity);
+        member = join.member(hosts, groups::get, raft, storage.identity, storage.room);
         storage.alsoHurry(() -> {
             var _ = checkpointGroups();
             member.checkpoint();

@@ -16,6 +16,7 @@ import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.StoreIdentity;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
@@ -129,6 +130,7 @@ final class TestingMembers {
                             groupsLed,
                             replaceNanos),
                     disks.get(name),
+                    DiskSpace.ENOUGH,
                     Path.of("/meta"),
                     StoreIdentity.open(
                             disks.get(name),
@@ -224,7 +226,7 @@ final class TestingMembers {
                     parts.remove(part);
                 }
             });
-            snapshots.of(group::replaceStreams);
+            snapshots.of(group::replaceStreams, group.context());
             member.checkpoints.put(
                     name, () -> host.loop().execute(() -> TestingCheckpoint.write(log, stores, parts, () -> {})));
             return group;

@@ -145,7 +145,7 @@ final class TestingSimCluster {
                     parts.remove(part);
                 }
             });
-            snapshots.of(engine::replaceStreams);
+            snapshots.of(engine::replaceStreams, engine.context());
             damage.of(engine);
             engine.copies(new DirectCopies(node.name, host.loop()));
         }

@@ -20,6 +20,7 @@ import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.StoreIdentity;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -196,7 +197,7 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public ClusterMember member(
-            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity) {
+            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity, DiskSpace room) {
         String unique = options.jetStream().uniqueTag();
         ClusterSettings settings = new ClusterSettings(
                 name,
@@ -219,6 +220,7 @@ final class ClusterPart implements ClusterJoin {
                 broker.traffic(),
                 settings,
                 disk,
+                room,
                 directory.resolve("cluster"),
                 identity,
                 this::refuse,

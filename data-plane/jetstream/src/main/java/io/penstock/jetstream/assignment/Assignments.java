@@ -35,6 +35,13 @@ public interface Assignments {
         return true;
     }
 
+    /** Whether the metadata has deleted a stream that has no assignment. */
+    default boolean wasDeleted(StreamMachine stream) {
+        return stream.generation() > origin()
+                && stream.generation() <= appliedIndex()
+                && wasDeleted(stream.account(), stream.config().name(), stream.generation());
+    }
+
     /** The version at which this node's present store joined. Earlier assignments were made for another store. */
     default long joinedAt() {
         return 0;

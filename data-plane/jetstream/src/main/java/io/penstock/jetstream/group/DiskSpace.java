@@ -18,6 +18,11 @@ public interface DiskSpace {
     /** Whether so little of the disk is free that nothing more is stored until there is more. */
     boolean full();
 
+    /** Whether the disk is so far into its reserve that a deletion must free more than it writes. */
+    default boolean halfOfReserveUsed() {
+        return false;
+    }
+
     /** Whether checkpoints lag so far behind the journal that publishers have to wait for them. */
     boolean behind();
 }

@@ -263,10 +263,7 @@ public final class Reconciler implements LeaderTask {
 
     /** Whether the metadata has deleted a stream that has no assignment. */
     private boolean wasDeleted(StreamMachine stream) {
-        Assignments view = group.assignments();
-        return stream.generation() > view.origin()
-                && stream.generation() <= view.appliedIndex()
-                && view.wasDeleted(stream.account(), stream.config().name(), stream.generation());
+        return group.assignments().wasDeleted(stream);
     }
 
     private void keepUnknown(StreamMachine stream) {

@@ -38,6 +38,7 @@ import io.penstock.jetstream.cluster.meta.MetaStore;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -115,6 +116,7 @@ public final class ClusterNode implements ClusterMember {
             ClusterTraffic traffic,
             ClusterSettings settings,
             Disk disk,
+            DiskSpace room,
             Path directory,
             StoreIdentity identity,
             Consumer<String> refuse,
@@ -130,7 +132,7 @@ public final class ClusterNode implements ClusterMember {
         this.streams = new MetadataStreams(machine);
         this.incarnation = NodeIdentity.recover(identity, store, machine, raft, control.random());
         PeerRpc rpc = new PeerRpc(self, links, loop, task -> inBackground(control.context(), task));
-        this.health = new NodeHealth(links, raft, hosts.groups());
+        this.health = new NodeHealth(links, raft, hosts.groups(), room);
         this.parts =
                 ClusterParts.of(hosts, settings, incarnation, machine, rpc, new LocalGroups(hosts, groups), health);
         this.api = ClusterApiWiring.of(hosts, settings, parts);

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.node;
 
+import io.penstock.consensus.DiskReserve;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.storage.disk.Disk;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Looks how much of the disk is free and how much of the journal is still needed. Between two looks it reckons with what
  * was written: everything goes to the disk twice, into the journal and into the stream's files.
  */
-public final class DiskRoom implements DiskSpace {
+public final class DiskRoom implements DiskSpace, DiskReserve {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final long MAX_RESERVE = 256L << 20;
     private static final int RESERVE_PART = 20;
@@ -99,7 +100,17 @@ public final class DiskRoom implements DiskSpace {
 
     @Override
     public boolean full() {
-        return full || free - 2 * (written.getAsLong() - writtenThen) < reserve;
+        return full || freeNow() < reserve;
+    }
+
+    @Override
+    public boolean halfOfReserveUsed() {
+        return freeNow() < reserve / 2;
+    }
+
+    @Override
+    public long freeNow() {
+        return free - 2 * (written.getAsLong() - writtenThen);
     }
 
     @Override
@@ -127,7 +138,7 @@ public final class DiskRoom implements DiskSpace {
         return free;
     }
 
-    /** Bytes that are to stay free. */
+    @Override
     public long reserve() {
         return reserve;
     }

@@ -7,7 +7,6 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.assignment.GroupAssignment;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.group.CheckpointParts;
-import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.loop.OnLoop;
@@ -56,7 +55,7 @@ public final class PlacementGroups implements GroupHosting {
     private final LongSupplier journalBytes;
     private final CheckpointPolicy policy;
     private final StorageListener events;
-    private final DiskSpace room;
+    private final DiskRoom room;
     private final StoreOptions storeOptions;
     private final CopyThrottle throttle;
     private final TreeMap<String, Open> groups = new TreeMap<>();
@@ -83,7 +82,7 @@ public final class PlacementGroups implements GroupHosting {
             LongSupplier journalBytes,
             CheckpointPolicy policy,
             StorageListener events,
-            DiskSpace room,
+            DiskRoom room,
             StoreOptions storeOptions,
             CopyThrottle throttle) {
         this.host = host;
@@ -142,9 +141,9 @@ public final class PlacementGroups implements GroupHosting {
         Open open = groups.get(group);
         RaftGroup log = open.log;
         StoreDirectory stores = open.stores;
-        CheckpointParts parts = new CheckpointedStreams(open.checkpointer, room);
+        CheckpointParts parts = new CheckpointedStreams(open.checkpointer, new GroupRoom(room, log.keepReserve(room)));
         HostedGroup hosted = host.open(group, log, stores, parts);
-        snapshots.of(hosted::replaceStreams);
+        snapshots.of(hosted::replaceStreams, hosted.context());
         hosted.copies(new GroupCopies(
                 hosted.context(),
                 host.hosts().groups(),

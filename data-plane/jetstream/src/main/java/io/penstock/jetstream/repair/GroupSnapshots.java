@@ -2,16 +2,27 @@ package io.penstock.jetstream.repair;
 
 import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A group's streams on their way to a replica that is behind the log: the files of their checkpoints. */
 public final class GroupSnapshots implements Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
+    private static final long LOOP_SECONDS = 10;
 
     /** Puts other files in place while no stream is open. */
     public interface Replacement {
@@ -29,14 +40,33 @@ public final class GroupSnapshots implements Snapshots {
     /** Owned by the loop. */
     private Installer installer;
 
+    private volatile GroupContext group;
+
     public GroupSnapshots(StoreTransfer transfer, CopyThrottle throttle) {
         this.throttle = throttle;
         this.transfer = transfer;
     }
 
     /** Sets who installs a copy; before the log is started. */
-    public void of(Installer group) {
-        installer = group;
+    public void of(Installer replacer, GroupContext context) {
+        installer = replacer;
+        group = context;
+    }
+
+    /** The streams of this replica whose deletion the metadata lists. Waits for the loop. */
+    private Set<Long> listDeleted() throws IOException {
+        Supplier<Set<Long>> list = () -> group.streams().all().stream()
+                .filter(stream -> !group.assignments().knows(stream) && group.assignments().wasDeleted(stream))
+                .map(StreamMachine::id)
+                .collect(Collectors.toSet());
+        try {
+            return CompletableFuture.supplyAsync(list, group.loop()).get(LOOP_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the copy was cancelled");
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the group's loop does not list its deleted streams", e);
+        }
     }
 
     @Override
@@ -66,6 +96,11 @@ public final class GroupSnapshots implements Snapshots {
                     @Override
                     public long snapshotIndex() {
                         return fetcher.index();
+                    }
+
+                    @Override
+                    public Set<Long> deletedStreams() throws IOException {
+                        return listDeleted();
                     }
 
                     @Override

@@ -63,6 +63,9 @@ public final class Repairs {
 
         long triedAt;
 
+        /** Why the last try failed. A cause that lasts, such as a full disk, is logged once. */
+        String failure = "";
+
         Need(Purpose purpose, String reason) {
             this.purpose = purpose;
             this.reason = reason;
@@ -275,7 +278,10 @@ public final class Repairs {
 
     /** Lets other streams go first. The next try waits longer if the source is damaged too. */
     private void postpone(long id, Need need, String reason, boolean backOff) {
-        LOG.warn("group {}: the repair of stream {} failed, will retry: {}", group.name(), id, reason);
+        if (!reason.equals(need.failure)) {
+            LOG.warn("group {}: the repair of stream {} failed, will retry: {}", group.name(), id, reason);
+        }
+        need.failure = reason;
         if (backOff) {
             need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
             need.triedAt = group.loop().steady();

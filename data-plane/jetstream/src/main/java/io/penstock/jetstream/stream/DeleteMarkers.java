@@ -53,6 +53,40 @@ public final class DeleteMarkers {
                 && replacesDescription(stream, held, command.payloadLength());
     }
 
+    /**
+     * Whether a marker may be stored where there is no room. It must delete something, so that a key or an object takes
+     * the exception only once.
+     *
+     * @param mustShrink whether a key's marker must also remove at least as many bytes as it adds
+     */
+    static boolean deletesSomething(StreamMachine stream, PublishCommand command, boolean mustShrink) {
+        if (!isMarker(stream, command)) {
+            return false;
+        }
+        SubjectState held = stream.store().subject(command.subject());
+        if (stream.config().name().startsWith("OBJ_")) {
+            return !isMarked(stream, held);
+        }
+        byte[] headers = Arrays.copyOfRange(command.record(), command.headersOffset(), command.payloadOffset());
+        boolean rollsUp = stream.config().allowRollupHdrs() && "sub".equals(Headers.value(headers, "Nats-Rollup"));
+        boolean removesFirst = rollsUp || held.messages() >= stream.config().maxMsgsPerSubject();
+        boolean shrinks = removesFirst && stream.store().storedSize(held.firstSequence()) >= command.record().length;
+        return (shrinks || !mustShrink) && ((rollsUp && held.messages() > 1) || !isMarked(stream, held));
+    }
+
+    /** Whether the subject's last message is a marker. One that was just stored is cached. */
+    private static boolean isMarked(StreamMachine stream, SubjectState held) {
+        try {
+            StoredMessage last = stream.store().load(held.lastSequence());
+            return last != null
+                    && (stream.config().name().startsWith("OBJ_")
+                            ? saysDeleted(last.payload(), 0)
+                            : last.payload().length == 0 && Headers.value(last.headers(), "KV-Operation") != null);
+        } catch (NotCachedException | DamagedMessageException | ReadFailedException e) {
+            return false;
+        }
+    }
+
     private static boolean replacesDescription(StreamMachine stream, SubjectState held, int length) {
         StoredMessage last;
         try {

@@ -55,7 +55,7 @@ final class PublishLimits {
         if (limits != null && !granted && exceedsAccount(account, config, limits)) {
             return LimitErrors.full(account.limits());
         }
-        if (exceedsServer(account, stream, size)) {
+        if (exceedsServer(account, stream, size) && !deletes.getAsBoolean()) {
             return JsError.INSUFFICIENT_RESOURCES.of();
         }
         if (exceedsFreePlan(writer, size) && !deletes.getAsBoolean()) {

@@ -5,12 +5,14 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Keeps messages from the log of a group while its node has no room for them. On a disk that is nearly full they are
- * refused, before the disk itself refuses what must not be refused: acknowledgements, deletes, checkpoints. While
- * checkpoints lag they wait here, in order, and the bounds of what may wait for a stream turn away the rest. Owned by the
- * loop.
+ * refused, before the disk itself refuses what must not be refused: acknowledgements, deletes, checkpoints. Only the
+ * markers that delete a key or an object pass. While checkpoints lag messages wait here, in order, and the bounds of what
+ * may wait for a stream turn away the rest. Owned by the loop.
  */
 public final class WriteAdmission {
     private static final long LOOK_NANOS = 20_000_000L;
@@ -19,6 +21,11 @@ public final class WriteAdmission {
     private final DiskSpace room;
     private final ArrayDeque<Incoming> waiting = new ArrayDeque<>();
 
+    /** The keys and objects whose markers are on their way into the log of a full disk. */
+    private final Set<Marked> deleting = new HashSet<>();
+
+    private record Marked(long stream, String subject) {}
+
     WriteAdmission(GroupContext group) {
         this.group = group;
         this.room = group.room();
@@ -26,16 +33,30 @@ public final class WriteAdmission {
 
     /** Puts a message into the log, now or when there is room, or refuses it. */
     void propose(Incoming command) {
-        if (!group.writable() || passes(command)) {
+        if (group.writable() && room.full()) {
+            proposeIfDeleting(command);
+        } else if (!group.writable() || passes(command)) {
             group.propose(command.stream().account().name(), command.record(), command);
         }
     }
 
-    private boolean passes(Incoming command) {
-        if (room.full()) {
+    /** A subject has one marker on its way at a time, because the next is judged by the state that the first leaves. */
+    private void proposeIfDeleting(Incoming command) {
+        StreamWriter stream = command.stream();
+        Marked marked = command instanceof PublishCommand publish
+                        && DeleteMarkers.deletesSomething(stream.machine(), publish, room.halfOfReserveUsed())
+                ? new Marked(stream.id(), publish.subject())
+                : null;
+        if (marked == null || deleting.contains(marked)) {
             command.applied(new ApplyResult.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
-            return false;
+        } else if (passes(command)) {
+            deleting.add(marked);
+            group.propose(stream.account().name(), command.record(), command);
+            group.afterPending(stream.account().name(), () -> deleting.remove(marked));
         }
+    }
+
+    private boolean passes(Incoming command) {
         if (waiting.isEmpty() && !room.behind()) {
             return true;
         }

@@ -47,6 +47,7 @@ final class LogLogger extends LegacyAbstractLogger {
             "Fail to init sending channel to",
             "Fail to check replicator connection to",
             "Fail to check install snapshot connection to",
+            "Fail to install snapshot at peer",
             "Fail to start replicator to",
             "Fail to add a replicator,",
             "Fail to add a learner replicator,",

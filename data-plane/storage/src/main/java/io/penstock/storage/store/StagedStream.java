@@ -2,6 +2,7 @@ package io.penstock.storage.store;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.NoRoomException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.CopiedSubjects;
@@ -194,11 +195,15 @@ final class StagedStream {
     }
 
     private void requireRoom(int bytes) throws IOException {
-        long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
-        if (context.disk.usableSpace(directory) - bytes < reserve) {
-            throw new IOException(
-                    "no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
+        if (room(context, directory) < bytes) {
+            throw new NoRoomException("no room for the copy of " + own);
         }
+    }
+
+    /** The bytes that copies may still write to the disk of a directory; negative when it is too full already. */
+    static long room(StoreContext context, Path directory) throws IOException {
+        long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
+        return context.disk.usableSpace(directory) - reserve;
     }
 
     private Manifest.BlockEntry written(Manifest.BlockEntry entry) throws IOException {
@@ -252,8 +257,13 @@ final class StagedStream {
             byte[] encoded = Outline.read(context.disk, directory, incarnation, block.id(), block.count(), _ -> {});
             return encoded == null ? -1 : Outline.times(encoded)[ordinal];
         }
-        DiskFile file =
-                SegmentFiles.openRead(context.disk, directory.resolve(block.segmentName()), new StorageMetrics());
+        return time(context, directory, layout, ordinal);
+    }
+
+    /** The time of a record in a segment that is not hollow; -1 when it is damaged. */
+    static long time(StoreContext context, Path directory, SegmentLayout layout, int ordinal) throws IOException {
+        Path segment = directory.resolve(layout.entry().segmentName());
+        DiskFile file = SegmentFiles.openRead(context.disk, segment, new StorageMetrics());
         try (InputStream in = CheckpointServer.range(file, layout.position(ordinal), layout.position(ordinal + 1))) {
             return SegmentLayout.time(in.readAllBytes(), RecordFormat.FILE_HEADER, -1);
         }

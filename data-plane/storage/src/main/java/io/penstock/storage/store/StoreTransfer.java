@@ -4,6 +4,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.DamagedCopyException;
+import io.penstock.storage.NoRoomException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
@@ -15,12 +16,14 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
@@ -44,6 +47,11 @@ public final class StoreTransfer {
         /** The log index above which entries are applied to the copy; 0 when it is not known. */
         default long snapshotIndex() {
             return 0;
+        }
+
+        /** The incarnations of the target's streams whose deletion the cluster has recorded. Asked when room is short. */
+        default Set<Long> deletedStreams() throws IOException {
+            return Set.of();
         }
 
         /** Reports how many bytes of the source's messages the target has. */
@@ -83,6 +91,12 @@ public final class StoreTransfer {
 
     private volatile List<Damage> repairDamage = List.of();
 
+    /** Deleted streams whose segments have made room for a copy. Nothing of them is worth a quarantine. */
+    private final Set<Path> emptied = ConcurrentHashMap.newKeySet();
+
+    /** Whether the last copy of all streams did not fit. */
+    private volatile boolean lackedRoom;
+
     StoreTransfer(StoreContext context, StoreDirectory directory, Path root) {
         this.context = context;
         this.directory = directory;
@@ -118,12 +132,44 @@ public final class StoreTransfer {
         Path incoming = claim(INCOMING);
         try {
             unmark();
+            if (lackedRoom || StagedStream.room(context, root) < 0) {
+                makeRoom(source, incoming);
+            }
             context.disk.createDirectories(incoming);
             var attempt = new StreamFetch.Attempt(
                     new CheckpointClient(source), Purpose.CATCH_UP, throttle, rounds.get(), new ArrayList<>());
             fetchAll(source, attempt, incoming);
+            lackedRoom = false;
+        } catch (NoRoomException e) {
+            lackedRoom = true;
+            throw e;
         } finally {
             release(INCOMING);
+        }
+    }
+
+    /** Removes the segments that the source has deleted, of all streams, since one may hold the room that another needs. */
+    private void makeRoom(Source source, Path scratch) throws IOException {
+        Set<Long> deleted = source.deletedStreams();
+        CheckpointClient client = new CheckpointClient(source);
+        Map<String, Long> applied = new HashMap<>();
+        client.list().forEach(stream -> applied.put(stream.name(), stream.appliedIndex()));
+        for (Path path : directory.streamDirectories()) {
+            String name = server.nameOf(path);
+            Manifest own = ownCheckpoint(path);
+            if (own == null) {
+                continue;
+            }
+            DeletedSegments segments = new DeletedSegments(context, path, own);
+            if (!applied.containsKey(name) && deleted.contains(own.incarnation())) {
+                emptied.add(path);
+                segments.removeAll();
+            } else if (applied.getOrDefault(name, 0L) > own.appliedIndex()) {
+                Manifest later = client.manifest(name);
+                if (later != null) {
+                    segments.removeDeletedIn(new RemoteStream(context, client, name, later, scratch));
+                }
+            }
         }
     }
 
@@ -427,9 +473,9 @@ public final class StoreTransfer {
             boolean replaced = context.disk.isDirectory(incoming.resolve(name));
             if (isDiverged(path) && (replaced || !names.contains(name))) {
                 directory.quarantine(path, QuarantineCause.DIVERGED);
-            } else if (!names.contains(name)) {
+            } else if (!names.contains(name) && !emptied.remove(path)) {
                 directory.quarantine(path, QuarantineCause.ABSENT);
-            } else if (replaced) {
+            } else if (replaced || !names.contains(name)) {
                 directory.throwAway(path);
             }
         }

@@ -322,6 +322,52 @@ class IncrementalCopyTest {
     }
 
     @Test
+    void makesRoomOnAFullDiskFromWhatTheSourceHasDeleted() throws IOException {
+        Replica source = holding(1500, 1);
+        source.store.purge(SubjectFilter.ALL, 900, 0);
+        source.checkpoint(2);
+        Replica target = holding(1000, 1);
+        target.disk.capacity(target.usedBytes());
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void makesNoRoomFromAStreamWithAnotherHistory() throws IOException {
+        Replica source = new Replica(4096, false);
+        source.clock = 9_000;
+        source.append(1500).store.purge(SubjectFilter.ALL, 900, 0);
+        source.checkpoint(2);
+        Replica target = holding(1000, 1);
+        List<String> before = target.content();
+        target.disk.capacity(target.usedBytes());
+
+        assertThatThrownBy(() -> target.catchUp(source)).isInstanceOf(IOException.class);
+
+        target.disk.capacity(Long.MAX_VALUE);
+        target.losePower(new Random(1));
+        assertThat(target.content()).isEqualTo(before);
+    }
+
+    @Test
+    void makesNoRoomFromAStreamThatTheSourceMerelyLacks() throws IOException {
+        Replica source = holding(0, 2);
+        source.store.delete();
+        Replica target = holding(1000, 1);
+        target.disk.capacity(target.usedBytes() + 1000);
+
+        target.directory.transfer().fetch(source, target.throttle);
+        target.store.close();
+        target.directory.transfer().install();
+
+        Path kept = KeptStream.quarantined(target.disk, ROOT).getFirst();
+        assertThat(KeptStream.summary(target.disk, kept, target.options).messages())
+                .isEqualTo(1000);
+    }
+
+    @Test
     void anAbandonedCopyGivesItsRoomBack() throws IOException {
         Replica source = holding(1000, 2);
         source.failAfterSegments(20);

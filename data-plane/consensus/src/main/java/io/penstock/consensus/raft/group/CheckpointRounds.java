@@ -82,7 +82,7 @@ final class CheckpointRounds {
             start(begun, group.appliedIndex());
         } else if (!mayBegin(engine)) {
             begun.accept(-1);
-        } else if (holdsLog()) {
+        } else if (keepsMark()) {
             start(begun, group.appliedIndex());
         } else {
             wanted = begun;
@@ -131,8 +131,13 @@ final class CheckpointRounds {
         if (!whole) {
             done.run(new Status(RaftError.EINTERNAL, "the checkpoint failed"));
         } else {
-            done.run(holdsLog() ? new Status(RaftError.ECANCELED, "a replica needs the log") : Status.OK());
+            done.run(keepsMark() ? new Status(RaftError.ECANCELED, "the mark stays") : Status.OK());
         }
+    }
+
+    /** SOFAJRaft fails when a mark cannot be written. */
+    private boolean keepsMark() {
+        return holdsLog() || node.isOutOfSpace();
     }
 
     private boolean holdsLog() {

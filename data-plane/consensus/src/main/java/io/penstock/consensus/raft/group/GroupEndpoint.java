@@ -92,7 +92,7 @@ public final class GroupEndpoint {
     }
 
     /** Returns whether this replica hangs and leaves requests to others; one thread at a time. Does not wait. */
-    public boolean heed(Fitness fitness, long now) {
+    boolean heed(Fitness fitness, long now) {
         return resignation.review(fitness, elections.ranked(), now);
     }
 
@@ -163,6 +163,10 @@ public final class GroupEndpoint {
             replies.sendError(RaftError.EBUSY, "group " + state.group() + " is behind in applying entries");
             return;
         }
+        if (append.getEntriesCount() > 0 && !state.room().admits(append, state.log().lastIndex(), System.nanoTime())) {
+            replies.sendError(RaftError.EBUSY, "the disk of this node is at its reserve");
+            return;
+        }
         Replies answers = state.counts() ? replies : replies.learning();
         answers.sendIfAny(engine.handleAppendEntriesRequest(
                 CompactedPrefix.skip(append, state.marks().last()),
@@ -177,6 +181,11 @@ public final class GroupEndpoint {
         return engine.locked(() -> engine.getNodeState() == State.STATE_FOLLOWER
                 && install.getTerm() == state.savedTerm()
                 && engine.getLastCommittedIndex() >= install.getMeta().getLastIncludedIndex());
+    }
+
+    /** Whether the last snapshot did not fit, and the next attempt is not due yet. */
+    boolean waitsForRoom() {
+        return copies.waitsForRoom();
     }
 
     void vote(NodeImpl engine, RequestVoteRequest vote, Replies replies) {

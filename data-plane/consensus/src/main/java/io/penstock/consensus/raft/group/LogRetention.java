@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.storage.journal.JournalGroup;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +49,8 @@ final class LogRetention {
         long allowed = 0;
         absent.keySet().retainAll(state.members().all());
         for (String replica : state.members().all()) {
-            if (!replica.equals(node.name())) {
+            // A full replica has no room to replay the log, and learns of a purge from a snapshot.
+            if (!replica.equals(node.name()) && !state.room().isFull(replica)) {
                 allowed = Math.max(allowed, bytesFor(replica, leader ? engine.follower(replica) : null));
             }
         }
@@ -58,7 +58,7 @@ final class LogRetention {
         return allowed > 0
                 && markHasPresentVoters()
                 && log.lastIndex() - log.firstIndex() < MAX_ENTRIES
-                && log.retainedBytes() < Math.min(allowed, freeBytes() / FREE_SPACE_DIVISOR);
+                && log.retainedBytes() < Math.min(allowed, node.freeBytes() / FREE_SPACE_DIVISOR);
     }
 
     /** A node whose journal is damaged reads the voters from the mark. */
@@ -91,13 +91,5 @@ final class LogRetention {
             return 0;
         }
         return position == progress.snapshotIndex() ? Math.max(configured, MIN_SNAPSHOT_BYTES) : configured;
-    }
-
-    private long freeBytes() {
-        try {
-            return node.disk().usableSpace(node.directory());
-        } catch (IOException e) {
-            return 0;
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.penstock.consensus.raft.log.GroupTable;
 import io.penstock.consensus.raft.log.SmallFile;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,6 +46,7 @@ public record NodeContext(
         LongSupplier retentionBytes,
         Consumer<String> halt) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+    private static final long MIN_FREE_BYTES = 64 << 10;
 
     /** The election timeout, its random spread, and the start of this process by {@link System#nanoTime}. */
     public record Timing(int electionMillis, int spreadMillis, long processStart) {
@@ -66,6 +68,20 @@ public record NodeContext(
 
     public Path votePath(int number) {
         return directory.resolve(number + ".vote");
+    }
+
+    /** Free bytes of the disk; 0 when it does not say. */
+    long freeBytes() {
+        try {
+            return disk.usableSpace(directory);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** Whether even a small file may not fit on the disk. */
+    boolean isOutOfSpace() {
+        return freeBytes() < MIN_FREE_BYTES;
     }
 
     /** Runs a task on a control thread after a delay; drops it when the node is stopping. */

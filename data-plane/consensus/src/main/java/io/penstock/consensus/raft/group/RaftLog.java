@@ -7,6 +7,8 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.penstock.consensus.DiskReserve;
+import io.penstock.consensus.Fitness;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -429,7 +432,16 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         endTransfer("node " + node.name() + " no longer leads, and knows no successor", false);
     }
 
-    /** The disk takes nothing here: hands leadership on if there is anyone to take it. Any thread. */
+    /** Takes what the node knows of health and disks; see {@link GroupEndpoint#heed}. */
+    public boolean heed(Fitness fitness, long now) {
+        state.room().review(fitness.full());
+        if (role == Role.LEADER && state.room().avoids(node.name())) {
+            yieldLeadership();
+        }
+        return endpoint.heed(fitness, now);
+    }
+
+    /** The disk has no room here: hands leadership on if there is anyone to take it. Any thread. */
     private void yieldLeadership() {
         delivery.event(() -> {
             if (role == Role.LEADER && !transfer.active()) {
@@ -494,6 +506,12 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     @Override
     public void preferLeaders(List<String> order) {
         elections.preferLeaders(order);
+    }
+
+    @Override
+    public BooleanSupplier keepReserve(DiskReserve reserve) {
+        state.room().keep(reserve);
+        return () -> role == Role.LEADER && !state.room().majorityHasRoom();
     }
 
     @Override

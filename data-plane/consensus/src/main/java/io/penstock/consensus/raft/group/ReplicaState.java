@@ -39,6 +39,7 @@ final class ReplicaState {
     private final VoteReserve reserve;
     private final MarkStorage marks;
     private final MemberLog members;
+    private final ReserveGuard room;
     private volatile GroupTable.Row row;
     private volatile Set<String> avoided = Set.of();
 
@@ -60,6 +61,7 @@ final class ReplicaState {
         this.marks = new MarkStorage(node.markFile(row.number()), node.name(), copies);
         marks.load();
         this.members = new MemberLog(node.name(), Members.of(initialVoters(), null, null), membersChanged);
+        this.room = new ReserveGuard(node, group, engine, members::present);
         if (marks.last() != null) {
             members.restore(marks.lastIndex(), Members.of(marks.last()));
         }
@@ -85,6 +87,10 @@ final class ReplicaState {
 
     MarkStorage marks() {
         return marks;
+    }
+
+    ReserveGuard room() {
+        return room;
     }
 
     Members members() {

@@ -44,7 +44,7 @@ final class ReplicaView {
 
     private Replica describe(String replica, boolean voter) {
         boolean leads = replica.equals(group.leader());
-        boolean avoided = state.isAvoided(replica);
+        boolean avoided = state.isAvoided(replica) || state.room().avoids(replica);
         if (replica.equals(node.name())) {
             boolean current = group.role() == Role.LEADER || !group.leader().isEmpty();
             return new Replica(replica, voter, leads, current, 0, 0, false, null, avoided);

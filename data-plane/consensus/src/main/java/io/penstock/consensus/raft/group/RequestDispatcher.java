@@ -128,6 +128,10 @@ public final class RequestDispatcher implements PeerLinks.Handler {
                     .build());
             return;
         }
+        if (group.waitsForRoom()) {
+            replies.sendError(RaftError.EBUSY, "the disk of this node has no room for a snapshot");
+            return;
+        }
         try {
             replies.sendIfAny(engine.handleInstallSnapshot(
                     install, new RpcRequestClosure(replies, InstallSnapshotResponse.getDefaultInstance())));

@@ -8,6 +8,7 @@ import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.consensus.raft.rpc.LinkRpcClient;
 import io.penstock.consensus.raft.rpc.Rpc;
 import io.penstock.protocol.text.ByteSizes;
+import io.penstock.storage.NoRoomException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.ByteArrayInputStream;
@@ -30,13 +31,21 @@ final class SnapshotTransfer {
 
     private static final long REPORT_NANOS = 500_000_000L;
 
+    /** A snapshot that did not fit is tried again after this time. The group may have deleted messages by then. */
+    private static final long ROOM_RETRY_NANOS = 3_000_000_000L;
+
+    private final NodeContext node;
     private final PeerLinks links;
     private final String group;
     private final Snapshots snapshots;
     private final EngineHandle engine;
     private final JournalGroup log;
 
+    /** When a snapshot last did not fit; 0 once one has. */
+    private volatile long noRoomAt;
+
     SnapshotTransfer(NodeContext node, String group, Snapshots snapshots, EngineHandle engine) {
+        this.node = node;
         this.links = node.links();
         this.group = group;
         this.snapshots = snapshots;
@@ -50,17 +59,33 @@ final class SnapshotTransfer {
         log.checkpointed(Math.max(index, log.lastIndex()));
         engine.fetching(new SnapshotProgress(0, 0));
         try {
-            return snapshots.fetch(new LinkFetcher(source, index));
+            Snapshots.Staged staged = snapshots.fetch(new LinkFetcher(source, index));
+            noRoomAt = 0;
+            return staged;
+        } catch (IOException e) {
+            if (!(e instanceof NoRoomException) && !node.isOutOfSpace()) {
+                throw e;
+            }
+            if (noRoomAt == 0) {
+                LOG.warn("group {}: the snapshot from {} waits for room on this disk", group, source);
+            }
+            noRoomAt = System.nanoTime();
+            throw new NoRoomException(e.getMessage());
         } finally {
             engine.fetching(null);
         }
+    }
+
+    boolean waitsForRoom() {
+        long failedAt = noRoomAt;
+        return failedAt != 0 && System.nanoTime() - failedAt < ROOM_RETRY_NANOS;
     }
 
     private final class LinkFetcher implements Snapshots.Fetcher {
         private final String source;
         private final long index;
         private long reportedAt = System.nanoTime() - REPORT_NANOS;
-        private boolean logged;
+        private boolean logged = noRoomAt != 0;
 
         LinkFetcher(String source, long index) {
             this.source = source;

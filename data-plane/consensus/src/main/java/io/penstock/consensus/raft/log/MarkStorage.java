@@ -12,6 +12,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.storage.NoRoomException;
 import io.penstock.storage.StorageException;
 import java.io.IOException;
 import java.util.Base64;
@@ -262,6 +263,8 @@ public final class MarkStorage implements SnapshotStorage {
         private void run() {
             try {
                 reader = new Reader(meta, source, copies.copy(source, meta.getLastIncludedIndex()));
+            } catch (NoRoomException e) {
+                setError(RaftError.EBUSY, "%s", e.getMessage());
             } catch (IOException | RuntimeException e) {
                 LOG.warn("fetching a snapshot from {} failed: {}", source, e.toString());
                 // Never EIO: the engine would take it for a failure of this node's disk and end the group.

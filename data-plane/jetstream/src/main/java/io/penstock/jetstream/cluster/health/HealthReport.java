@@ -13,6 +13,7 @@ import java.util.TreeSet;
  * @param load bytes a second that it asks of its disk
  * @param stallMillis as in {@link Vitals}; 0 from a node of 0.5
  * @param hears the nodes whose links are up and not quiet; empty from a node of 0.5
+ * @param diskFull whether its disk is at its reserve; false from a node of 0.6
  */
 record HealthReport(
         Ailment ailment,
@@ -21,8 +22,25 @@ record HealthReport(
         long probeMillis,
         long load,
         long stallMillis,
-        Set<String> hears) {
+        Set<String> hears,
+        boolean diskFull) {
     static final HealthReport WELL = new HealthReport(Ailment.NONE, false, 0, 0, 0, 0, Set.of());
+
+    /** With room on the disk. */
+    HealthReport(
+            Ailment ailment,
+            boolean avoided,
+            long waitMillis,
+            long probeMillis,
+            long load,
+            long stallMillis,
+            Set<String> hears) {
+        this(ailment, avoided, waitMillis, probeMillis, load, stallMillis, hears, false);
+    }
+
+    HealthReport withDiskFull(boolean full) {
+        return new HealthReport(ailment, avoided, waitMillis, probeMillis, load, stallMillis, hears, full);
+    }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter(96)
@@ -35,7 +53,7 @@ record HealthReport(
                 .varint(stallMillis)
                 .varint(hears.size());
         hears.forEach(out::text);
-        return out.toBytes();
+        return out.varint(diskFull ? 1 : 0).toBytes();
     }
 
     static HealthReport decode(byte[] bytes) {
@@ -54,7 +72,8 @@ record HealthReport(
                 hears.add(in.text());
             }
         }
-        return new HealthReport(ailment, avoided, waitMillis, probeMillis, load, stallMillis, hears);
+        boolean diskFull = in.hasMore() && in.varint() != 0;
+        return new HealthReport(ailment, avoided, waitMillis, probeMillis, load, stallMillis, hears, diskFull);
     }
 
     /** A later release may know more ailments. */

@@ -4,6 +4,7 @@ import io.penstock.consensus.Fitness;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.GroupRegistry;
 import io.penstock.jetstream.host.HostedGroup;
 import java.time.Duration;
@@ -32,6 +33,7 @@ public final class NodeHealth {
     private final PeerLinks links;
     private final RaftEngine raft;
     private final GroupRegistry groups;
+    private final DiskSpace room;
     private final Diagnosis diagnosis = new Diagnosis();
     private final CutLinks cutLinks;
     private final Map<String, Diagnosis.Heard> peers = new ConcurrentHashMap<>();
@@ -45,10 +47,11 @@ public final class NodeHealth {
     private volatile long now;
     private long reportedAt;
 
-    public NodeHealth(PeerLinks links, RaftEngine raft, GroupRegistry groups) {
+    public NodeHealth(PeerLinks links, RaftEngine raft, GroupRegistry groups, DiskSpace room) {
         this.links = links;
         this.raft = raft;
         this.groups = groups;
+        this.room = room;
         this.cutLinks = new CutLinks(links.self());
         links.serve(CHANNEL, request -> {
             peers.put(
@@ -74,11 +77,12 @@ public final class NodeHealth {
         CutLinks.Reach reach = cutLinks.judge(millis, known, hears, peersHear);
         Diagnosis.Verdict verdict = diagnosis.judge(millis, vitals, peers, reach);
         HealthReport before = own;
-        own = verdict.report();
+        own = verdict.report().withDiskFull(room.full());
         loopStuck = vitals.loopMillis() >= Diagnosis.HANG_MILLIS;
         avoided = findAvoided();
         boolean due = millis - reportedAt >= REPORT_MILLIS
                 || own.avoided() != before.avoided()
+                || own.diskFull() != before.diskFull()
                 || own.stallMillis() > before.stallMillis()
                 || !own.hears().equals(before.hears())
                 || own.waitMillis() >= SUSPECT_MILLIS
@@ -115,6 +119,19 @@ public final class NodeHealth {
         return Collections.unmodifiableMap(nodes);
     }
 
+    private Set<String> fullNodes() {
+        Set<String> nodes = new TreeSet<>();
+        peers.forEach((name, peer) -> {
+            if (peer.report().diskFull()) {
+                nodes.add(name);
+            }
+        });
+        if (own.diskFull()) {
+            nodes.add(links.self());
+        }
+        return nodes;
+    }
+
     private void report() {
         byte[] report = own.encode();
         for (String peer : links.peers()) {
@@ -131,7 +148,8 @@ public final class NodeHealth {
                 ailment == Ailment.WRITES_HANG,
                 responsive,
                 avoided.keySet(),
-                peersHear));
+                peersHear,
+                fullNodes()));
         for (HostedGroup group : groups.replicas()) {
             if (ailment.isHang() && left.contains(group.name())) {
                 group.context().withdrawal().set(true);
@@ -182,6 +200,11 @@ public final class NodeHealth {
     public boolean mayHaveResigned(String node) {
         Ailment ailment = avoided.get(node);
         return ailment != null && ailment != Ailment.SLOW_DISK;
+    }
+
+    /** Whether this node's disk is at its reserve. */
+    public boolean isDiskFull() {
+        return own.diskFull();
     }
 
     public boolean avoidsSelf() {

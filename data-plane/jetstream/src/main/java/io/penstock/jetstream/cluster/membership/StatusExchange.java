@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Sends this node's {@link NodeStatus} to the others, and keeps the latest of each node. Owned by the control loop. */
 public final class StatusExchange {
@@ -42,6 +43,7 @@ public final class StatusExchange {
     private final ContentsMeter meter;
     private final GroupUsage usage;
     private final AccountLoader loader;
+    private final BooleanSupplier diskFull;
     private final GroupLoop loop;
     private final JetStreamOptions options;
     private final Map<String, Heard> latest = new HashMap<>();
@@ -61,7 +63,8 @@ public final class StatusExchange {
             PeerRpc rpc,
             ContentsMeter meter,
             GroupUsage usage,
-            AccountLoader loader) {
+            AccountLoader loader,
+            BooleanSupplier diskFull) {
         this.hosts = hosts;
         this.incarnation = incarnation;
         this.machine = machine;
@@ -69,6 +72,7 @@ public final class StatusExchange {
         this.meter = meter;
         this.usage = usage;
         this.loader = loader;
+        this.diskFull = diskFull;
         this.loop = hosts.control().loop();
         this.options = hosts.control().options();
         hosts.watchAccess(this::accessChanged);
@@ -242,7 +246,8 @@ public final class StatusExchange {
                         .toList(),
                 machine.leader(),
                 hosts.all().size(),
-                List.copyOf(hosts.accounts().memory().atBound()),
+                // A full disk leaves unwritten messages in memory. Its node takes no more, so it bounds nobody.
+                diskFull.getAsBoolean() ? List.of() : List.copyOf(hosts.accounts().memory().atBound()),
                 hosts.accounts().plans().freeUse(false),
                 hosts.accounts().plans().freeUse(true));
     }

@@ -1,0 +1,238 @@
+package io.penstock.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes, of which followers have small disks of their own. */
+@Tag("faults")
+@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
+class FullFollowerTest {
+    private static final long DISK_BYTES = 300L << 20;
+    private static final long RESERVE_BYTES = DISK_BYTES / 20;
+    private static final String CHUNK = "x".repeat(512 << 10);
+    private static final int CHUNKS_OF_DISK = (int) (DISK_BYTES / CHUNK.length());
+
+    /** What a node may log in errors and warnings about one full disk. */
+    private static final int MAX_LOG_LINES = 100;
+
+    @TempDir
+    private Path directory;
+
+    private final List<Path> disks = new ArrayList<>();
+    private TestingProcessCluster nodes;
+    private TestingClient filler;
+    private TestingClient other;
+
+    private void start(int... small) throws Exception {
+        nodes = new TestingProcessCluster(directory, 3, null, null);
+        for (int node : small) {
+            Path disk = Files.createDirectories(store(node));
+            run("mount", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "tmpfs", disk.toString());
+            disks.add(disk);
+        }
+        nodes.startAll();
+        nodes.allowError("bytes are free on the disk");
+        filler = nodes.connect(0, "a");
+        other = nodes.connect(0, "b");
+        filler.stream("S", "\"num_replicas\":3");
+        other.stream("OTHER", "\"num_replicas\":3");
+        nodes.awaitWhole(0, "S", 3);
+        if (!nodes.leader(0, "S").equals("n0")) {
+            filler.require("STREAM.LEADER.STEPDOWN.S", "{\"placement\":{\"preferred\":\"n0\"}}");
+            filler.await("STREAM.INFO.S", "/cluster/leader", "n0");
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        try {
+            TestingNodeProcess.closeAll(List.of(filler, other, nodes));
+        } finally {
+            for (Path disk : disks) {
+                run("umount", disk.toString());
+            }
+        }
+    }
+
+    @Test
+    void aFollowerKeepsItsReserveAndReturnsAfterAPurgeOrADeletion() throws Exception {
+        start(2);
+
+        overfill("S");
+        // What stays is more than the free room, so the follower must drop its own messages before it fetches.
+        filler.require("STREAM.PURGE.S", "{\"keep\":60}");
+        awaitRecovery("S");
+        assertThat(messagesOn(2, "S")).isEqualTo(60);
+
+        filler.stream("KEPT", "\"num_replicas\":3");
+        overfill("S");
+        publish("KEPT", 60);
+        filler.require("STREAM.DELETE.S", "");
+        awaitRecovery("KEPT");
+        assertThat(messagesOn(2, "KEPT")).isEqualTo(60);
+        assertQuietLogs();
+    }
+
+    @Test
+    void aFollowerThatRestartsAtItsReserveReturnsAfterAPurge() throws Exception {
+        start(2);
+        overfill("S");
+
+        nodes.kill(2);
+        nodes.start(2);
+        other.stream("AFTER", "\"num_replicas\":3");
+        filler.require("STREAM.PURGE.S", "");
+
+        awaitRecovery("S");
+        assertQuietLogs();
+    }
+
+    @Test
+    void aPurgeBringsBackAFollowerThatSomethingElseFilledToTheLastByte() throws Exception {
+        start(2);
+        List.of("No space left on device", "waits for the disk", "cannot write").forEach(nodes::allowError);
+        publish("S", 140);
+        nodes.awaitWhole(0, "S", 3);
+        await("a checkpoint of the messages", () -> hasIndexes(2, 4));
+
+        fillUp(store(2).resolve("foreign"));
+        publish("S", 200);
+        other.stream("AFTER", "\"num_replicas\":3");
+        await("a snapshot that does not fit", () -> nodes.node(2).log().contains("waits for room"));
+        filler.require("STREAM.PURGE.S", "");
+
+        awaitRecovery("S");
+        assertThat(nodes.node(2).log()).doesNotContain("ALARM");
+        assertQuietLogs();
+    }
+
+    @Test
+    void withoutRoomOnAMajorityPublishesAreRefusedAndAPurgeIsCommitted() throws Exception {
+        start(1, 2);
+
+        JsonNode answer = offer("S");
+        for (int i = 0; i < CHUNKS_OF_DISK && !answer.has("error"); i++) {
+            answer = offer("S");
+        }
+        assertThat(answer.at("/error/err_code").asInt()).as("%s", answer).isEqualTo(10047);
+        assertThat(free(1)).isPositive();
+        assertThat(free(2)).isPositive();
+
+        filler.require("STREAM.PURGE.S", "");
+        awaitRecovery("S");
+        assertQuietLogs();
+    }
+
+    /** Publishes more than the disk of n2 takes, and checks that only that replica suffers. */
+    private void overfill(String stream) throws Exception {
+        publish(stream, CHUNKS_OF_DISK);
+        assertThat(free(2)).isGreaterThan(RESERVE_BYTES / 2);
+        assertThat(nodes.info(0, stream).at("/cluster/replicas"))
+                .filteredOn(replica -> replica.path("name").asText().equals("n2"))
+                .singleElement()
+                .matches(replica -> !replica.path("current").asBoolean());
+        other.publish("OTHER", 1, 10);
+        String created = "OTHER" + messagesOn(0, "OTHER");
+        other.stream(created, "\"num_replicas\":3");
+        await("the metadata on n2", () -> metadataOf(2) == metadataOf(0));
+    }
+
+    private long metadataOf(int node) throws Exception {
+        return nodes.node(node).json("raftz?group=_meta_").findValue("applied").asLong();
+    }
+
+    private void awaitRecovery(String stream) throws Exception {
+        for (int node = 0; node < 3; node++) {
+            TestingNodeProcess process = nodes.node(node);
+            await("the health of n" + node, () -> process.get("healthz").statusCode() == 200);
+        }
+        nodes.awaitWhole(0, stream, 3);
+        await("the same messages on n2", () -> messagesOn(2, stream) == messagesOn(0, stream));
+        await("the other account's messages on n2", () -> messagesOn(2, "OTHER") == messagesOn(0, "OTHER"));
+    }
+
+    private long messagesOn(int node, String stream) throws Exception {
+        return nodes.node(node).json("jsz?accounts=true&streams=true").findValues("stream_detail").stream()
+                .flatMap(JsonNode::valueStream)
+                .filter(detail -> detail.path("name").asText().equals(stream))
+                .mapToLong(detail -> detail.at("/state/messages").asLong())
+                .findFirst()
+                .orElse(-1);
+    }
+
+    private boolean hasIndexes(int node, int count) throws IOException {
+        try (var files = Files.walk(store(node))) {
+            return files.filter(file -> file.toString().endsWith(".idx")).count() >= count;
+        }
+    }
+
+    private void assertQuietLogs() {
+        for (int node = 0; node < 3; node++) {
+            assertThat(nodes.node(node).log().lines().filter(line -> line.contains("[WRN]") || line.contains("[ERR]")))
+                    .hasSizeLessThan(MAX_LOG_LINES);
+        }
+    }
+
+    /** A slow machine may leave a group without a leader for some seconds, and a publish without an answer. */
+    private void publish(String stream, int chunks) {
+        for (int stored = 0, sent = 0; stored < chunks; sent++) {
+            assertThat(sent - stored).as("publishes without an answer").isLessThan(5);
+            JsonNode answer = offer(stream);
+            assertThat(answer.has("error")).as("%s", answer).isFalse();
+            stored += answer.has("seq") ? 1 : 0;
+        }
+    }
+
+    private JsonNode offer(String stream) {
+        return filler.request(stream, null, CHUNK, Duration.ofSeconds(20));
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        TestingClient.eventually()
+                .alias(what)
+                .atMost(TestingProcessCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(condition);
+    }
+
+    private Path store(int node) {
+        return nodes.home(node).resolve("store");
+    }
+
+    private long free(int node) throws IOException {
+        return Files.getFileStore(store(node)).getUsableSpace();
+    }
+
+    private static void fillUp(Path file) throws IOException {
+        byte[] page = new byte[4096];
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (long written = 0; written < DISK_BYTES; written += page.length) {
+                out.write(page);
+            }
+        } catch (IOException full) {
+            assertThat(full).hasMessageContaining("No space left");
+        }
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+}
