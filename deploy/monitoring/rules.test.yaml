@@ -403,7 +403,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
-            exp_annotations: {summary: "Node n1 closed a route that was not read.", runbook: "docs/operations/runbooks.md#slow-routes"}
+            exp_annotations: {summary: "Node n1 lost messages on a route that was not read in time.", runbook: "docs/operations/runbooks.md#slow-routes"}
   - interval: 1m
     input_series:
       - {series: 'penstock_slow_routes_total{job="penstock-broker",instance="n1"}', values: 7x20}

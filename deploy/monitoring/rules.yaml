@@ -171,7 +171,7 @@ groups:
         expr: increase(penstock_slow_routes_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.instance }} closed a route that was not read."
+          summary: "Node {{ $labels.instance }} lost messages on a route that was not read in time."
           runbook: docs/operations/runbooks.md#slow-routes
       - alert: PenstockRegionUnreachable
         expr: penstock_gateway_connected == 0

@@ -5,6 +5,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.remote.AccountFlows;
 import io.penstock.broker.remote.RemoteInterest;
 import io.penstock.broker.remote.RouteEncoder;
 import io.penstock.broker.remote.RouteTrace;
@@ -21,9 +22,11 @@ import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.tracing.Peer;
+import io.penstock.broker.transport.AccountFlow;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.SocketConnection;
 import io.penstock.broker.transport.Transfer;
 import java.net.InetSocketAddress;
@@ -40,8 +43,13 @@ import org.slf4j.LoggerFactory;
 public final class RouteConnection extends SocketConnection implements RemoteServer {
     private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
 
-    /** Bytes that may wait for another node, many clients' messages, as a multiple of what may wait for one client. */
-    private static final int PENDING_FACTOR = 4;
+    /**
+     * Small messages share their buffers while less than this waits for the route. Beyond it each account pays for its
+     * own, so that only its publishers are slowed and only its messages dropped.
+     */
+    private static final int SHARED_PENDING_BYTES = 256 << 10;
+
+    private static final int SMALL_MESSAGE_BYTES = 64 << 10;
 
     private static final long SNAPSHOT_MILLIS = 500;
 
@@ -58,6 +66,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     /** Null while nothing is traced. Written by the loop; lanes may see a change a little late. */
     RouteTrace trace;
 
+    private final AccountFlows flows;
     private final String host;
     private final int port;
 
@@ -97,9 +106,9 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         this.feed = new RouteFeed(this);
         this.interest = new RemoteInterest(context.registry(), () -> options.permissions(), this::target);
         this.session = new RouteSession(this, admission, dial);
-        backpressure.apply(
-                context.options().maxPending() * PENDING_FACTOR,
-                context.options().noFastProducerStall());
+        this.flows = new AccountFlows(
+                context.node(), context.registry(), context.lanes(), this, AccountFlow.Order.AS_SENT, _ -> {});
+        backpressure.apply(Long.MAX_VALUE, false);
         applyTrace();
         LOG.info("{}:{} - rid:{} - Route connection created", host, port, id);
     }
@@ -109,9 +118,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
      * closed, and dialled again. On the loop.
      */
     void follow() {
-        backpressure.apply(
-                context.options().maxPending() * PENDING_FACTOR,
-                context.options().noFastProducerStall());
+        reviewFlows();
         applyTrace();
         if (!session.isOpen()) {
             return;
@@ -278,11 +285,19 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
 
     @Override
     public boolean deliver(Lane from, Envelope message, int place) {
-        if (!takesMore(from, message.publisherSocket())) {
+        if (!takesMore(from, null)) {
             return false;
         }
+        boolean shared = pendingBytes() < SHARED_PENDING_BYTES && message.content().length() < SMALL_MESSAGE_BYTES;
+        AccountFlow flow = shared ? null : flows.of(message.account().name());
+        if (flow != null && !flow.takesMore(from, message.publisherSocket())) {
+            // It counts as sent: a client would repeat it after "no responders", behind its later messages.
+            return true;
+        }
+        Outbox outbox = from.outbox(this);
+        outbox.chargeTo(flow);
         boolean tagged = (message.isFromRegion() || !message.leafCluster().isEmpty()) && knowsLeaves();
-        RouteEncoder.write(from.outbox(this), message, !dedicated, tagged, place);
+        RouteEncoder.write(outbox, message, !dedicated, tagged, place);
         AccountLane counters = message.account().graph().lane(from);
         counters.routeOutMessages++;
         counters.routeOutBytes += message.content().length();
@@ -291,6 +306,14 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
             tracing.routed(message, !dedicated, place);
         }
         return true;
+    }
+
+    /** Reports dropped messages and applies reloaded limits; on the loop, every few seconds. */
+    void reviewFlows() {
+        flows.review((account, dropped) -> {
+            mesh.counters().slow.increment();
+            LOG.warn("{} - Node {} is too slow for account {}: {} messages were dropped", label(), serverName(), account, dropped);
+        });
     }
 
     @Override
@@ -347,6 +370,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         session.stop(reason);
         interest.clear();
         pings.close();
+        flows.close();
         LOG.info("{}:{} - rid:{} - Router connection closed: {}", host, port, id, reason.text());
         ended.complete(null);
     }

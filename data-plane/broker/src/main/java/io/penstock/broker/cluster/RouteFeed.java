@@ -46,6 +46,7 @@ final class RouteFeed extends InterestFeed {
             return;
         }
         checkLater();
+        route.reviewFlows();
         List<Interest> missed = check();
         if (!missed.isEmpty()) {
             RecoveryCheck.INTEREST.count();

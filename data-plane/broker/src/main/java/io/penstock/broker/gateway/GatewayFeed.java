@@ -2,6 +2,7 @@ package io.penstock.broker.gateway;
 
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.region.RegionSubjects;
+import io.penstock.broker.remote.AccountFlows;
 import io.penstock.broker.remote.InterestFeed;
 import io.penstock.broker.remote.RouteEncoder;
 import io.penstock.broker.routing.Interest;

@@ -5,6 +5,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.region.GatewayConnect;
 import io.penstock.broker.region.GatewayInfo;
+import io.penstock.broker.remote.AccountFlows;
 import io.penstock.broker.remote.Greeting;
 import io.penstock.broker.remote.RouteEncoder;
 import io.penstock.broker.remote.RouteTrace;
@@ -62,7 +63,13 @@ final class Outbound extends GatewayConnection {
     Outbound(GatewayContext context, GatewayEvents events, LoopLane lane, Channel channel, Target target) {
         super(context, events, lane, channel);
         this.target = target;
-        this.flows = new AccountFlows(context, this, target.region());
+        this.flows = new AccountFlows(
+                context.node(),
+                context.registry(),
+                context.lanes(),
+                this,
+                AccountFlow.Order.IN_TURNS,
+                context.counters().dropped::add);
         this.feed = new GatewayFeed(this, flows);
     }
 
@@ -138,7 +145,8 @@ final class Outbound extends GatewayConnection {
 
     private void tick() {
         feed.retry();
-        flows.review();
+        flows.review((account, dropped) -> LOG.warn(
+                "Gateway \"{}\" is too slow for account {}: {} messages were dropped", target.region(), account, dropped));
         later(this::tick, TICK_MILLIS);
     }
 

@@ -18,7 +18,8 @@ public final class NodeMemory {
             budgets.put(kind, new MemoryBudget(kind, limit(kind, options), nanoTime));
         }
         unauthenticated = open("(unauthenticated)");
-        routes = open("(routes)");
+        // A route or gateway holds one partial message at most, and closing it for that would hit all accounts.
+        routes = open("(routes)", new MemoryBudget(MemoryKind.INPUT, Long.MAX_VALUE, nanoTime));
     }
 
     /** A message of the largest allowed size must always fit. */
@@ -37,9 +38,13 @@ public final class NodeMemory {
     }
 
     public AccountMemory open(String account) {
+        return open(account, budgets.get(MemoryKind.INPUT));
+    }
+
+    private AccountMemory open(String account, MemoryBudget input) {
         return new AccountMemory(
                 budgets.get(MemoryKind.OUTPUT).share(account),
-                budgets.get(MemoryKind.INPUT).share(account),
+                input.share(account),
                 budgets.get(MemoryKind.SUBSCRIPTIONS).share(account),
                 budgets.get(MemoryKind.PLANS).share(account));
     }
@@ -49,7 +54,7 @@ public final class NodeMemory {
         return unauthenticated;
     }
 
-    /** The shares of all routes together, since a route carries many accounts. */
+    /** The shares of all routes and gateways together, for what no account pays. Their input is outside the budget. */
     public AccountMemory routes() {
         return routes;
     }

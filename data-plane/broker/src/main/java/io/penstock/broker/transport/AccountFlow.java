@@ -7,14 +7,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * The output of one account on a connection that many accounts share. It is charged to the account, slows only the
- * account's publishers, and takes turns with the other flows. At its limit the account loses messages and the connection
- * stays. Any thread, unless a method says otherwise.
+ * The output of one account on a connection that many accounts share. It is charged to the account, and slows only the
+ * account's publishers. At its limit the account loses messages and the connection stays.
+ * Any thread, unless a method says otherwise.
  */
 public final class AccountFlow extends Backlog {
+    /** How its output is ordered with that of the connection's other flows. */
+    public enum Order {
+        /** The flows take turns, and each keeps its own order. */
+        IN_TURNS,
+        /** All output of the connection keeps its order. */
+        AS_SENT
+    }
+
+    final Order order;
     private final SocketConnection connection;
     private final MemoryShare share;
-    private final long maxPending;
+    private volatile long maxPending;
     private final LongConsumer onDropped;
     private final Backpressure backpressure;
 
@@ -53,25 +62,30 @@ public final class AccountFlow extends Backlog {
         }
     };
 
-    /**
-     * @param stalls whether publishers wait for a flow that is nearly full, rather than lose messages
-     * @param onDropped hears the number of messages that are not sent for want of room
-     */
+    /** @param onDropped hears the number of messages that are not sent for want of room */
     public AccountFlow(
             Lanes lanes,
             SocketConnection connection,
             MemoryShare share,
-            long maxPending,
-            boolean stalls,
+            Order order,
             LongConsumer onDropped) {
         this.connection = connection;
         this.share = share;
-        this.maxPending = maxPending;
+        this.order = order;
         this.onDropped = onDropped;
         this.outboxes = new Outbox[lanes.count()];
         this.backpressure = new Backpressure(connection, connection.holds(), this);
-        backpressure.apply(maxPending, !stalls);
         share.add(holder);
+    }
+
+    /**
+     * Sets the bytes that may wait; before the first message, and after a reload.
+     *
+     * @param stalls whether publishers wait for a flow that is nearly full, rather than lose messages
+     */
+    public void limit(long bytes, boolean stalls) {
+        maxPending = bytes;
+        backpressure.apply(bytes, !stalls);
     }
 
     /** As {@link SocketConnection#takesMore}. */
@@ -162,10 +176,15 @@ public final class AccountFlow extends Backlog {
         long bytes = 0;
         Transfer transfer;
         while ((transfer = messages.poll()) != null) {
-            bytes += transfer.size();
-            onDropped.accept(transfer.messages());
-            transfer.release();
+            bytes += drop(transfer);
         }
         return bytes;
+    }
+
+    /** Releases a transfer that is not sent, and returns its bytes. */
+    int drop(Transfer transfer) {
+        onDropped.accept(transfer.messages());
+        transfer.release();
+        return transfer.size();
     }
 }

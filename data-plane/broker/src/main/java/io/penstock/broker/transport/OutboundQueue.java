@@ -184,7 +184,7 @@ public final class OutboundQueue extends Backlog {
             transfer.release();
             return;
         }
-        if (transfer.backlog instanceof AccountFlow flow) {
+        if (transfer.backlog instanceof AccountFlow flow && flow.order == AccountFlow.Order.IN_TURNS) {
             if (flows == null) {
                 flows = new FlowTurns();
             }
@@ -213,10 +213,21 @@ public final class OutboundQueue extends Backlog {
 
     /** Drops the messages of one flow that the channel has not been given. */
     void dropMessages(AccountFlow flow) {
-        if (flows != null && !closed) {
-            waitingBytes -= flows.dropMessages(flow);
-            measure();
+        if (closed) {
+            return;
         }
+        if (flows != null) {
+            waitingBytes -= flows.dropMessages(flow);
+        }
+        for (int left = waiting.size(); left > 0; left--) {
+            Transfer transfer = waiting.poll();
+            if (transfer.backlog == flow) {
+                waitingBytes -= flow.drop(transfer);
+            } else {
+                waiting.add(transfer);
+            }
+        }
+        measure();
     }
 
     private void scheduleFlush() {

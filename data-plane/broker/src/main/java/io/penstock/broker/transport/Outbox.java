@@ -26,8 +26,11 @@ public final class Outbox {
     private static final int TRANSFER_BYTES = 256 * 1024;
 
     private final SocketConnection connection;
-    private final Backlog backlog;
+    private final Backlog own;
     private final Lane lane;
+
+    /** Who pays for the present transfer. */
+    private Backlog backlog;
 
     boolean touched;
 
@@ -51,9 +54,23 @@ public final class Outbox {
     private List<AllowedReply> replies;
 
     Outbox(SocketConnection connection, Backlog backlog, Lane lane) {
+        this.own = backlog;
         this.backlog = backlog;
         this.connection = connection;
         this.lane = lane;
+    }
+
+    /**
+     * Has a flow pay for the next messages, which keep their place in the connection's order. Between two messages.
+     *
+     * @param flow null for the connection itself
+     */
+    public void chargeTo(AccountFlow flow) {
+        Backlog next = flow == null ? own : flow;
+        if (next != backlog) {
+            handOver();
+            backlog = next;
+        }
     }
 
     /** Returns an array with room at {@link #position} for an encoder to write a message's head. */
@@ -115,6 +132,7 @@ public final class Outbox {
 
     /** Adds whole operations that are no message. */
     void raw(byte[] bytes) {
+        chargeTo(null);
         if (bytes.length > Lane.SMALL_BLOCK) {
             moveToBuffer(bytes.length).writeBytes(bytes);
             passIfFull();

@@ -131,6 +131,10 @@ public final class Transfer {
             var _ = context.write(parts.get(i), context.voidPromise());
         }
         parts.clear();
+        if (backlog instanceof AccountFlow) {
+            // Evicting a flow cannot free what the channel has.
+            addWeight(-weight);
+        }
     }
 
     /** Frees the buffers that were not written, and ends all charges. */

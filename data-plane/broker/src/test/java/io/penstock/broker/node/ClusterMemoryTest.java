@@ -2,10 +2,6 @@ package io.penstock.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.broker.Broker;
-import io.penstock.broker.memory.MemoryKind;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,37 +34,6 @@ class ClusterMemoryTest {
             TestingEmbeddedNodes.awaitInterest(nodes.get(0), "B", "b");
             sender.publish("b", "hello");
             assertThat(other.until("hello")).endsWith("MSG b 1 5\r\n");
-        }
-    }
-
-    @Test
-    void aRouteThatTakesNothingIsCutOffAtTheNodesBound() throws Exception {
-        try (TestingEmbeddedNodes nodes = TestingEmbeddedNodes.start(
-                        2,
-                        cluster -> cluster.writeDeadline(Duration.ofMinutes(5)),
-                        broker -> broker.reload(broker.options().toBuilder()
-                                .maxPendingMemory(4 * MIB)
-                                .build()));
-                RawClient publisher = nodes.get(0).connect("a")) {
-            CompletableFuture<Void> stuck = new CompletableFuture<>();
-            nodes.get(1).broker().accounts().find("A").subscribe("flood", null, message -> {
-                stuck.join();
-                return 1;
-            });
-            TestingEmbeddedNodes.awaitInterest(nodes.get(0), "A", "flood");
-            Broker sending = nodes.get(0).broker();
-            try {
-                Traffic.flood(
-                        publisher,
-                        "flood",
-                        60_000,
-                        () -> sending.stats().routes().traffic().slowConsumers() > 0);
-            } finally {
-                stuck.complete(null);
-            }
-
-            assertThat(sending.memory().of(MemoryKind.OUTPUT).evictions()).isPositive();
-            assertThat(publisher.exchange("")).doesNotContain("-ERR");
         }
     }
 }

@@ -80,7 +80,7 @@ class MeshTest {
         }
     }
 
-    private static String route(String id, String name, String cluster) {
+    static String route(String id, String name, String cluster) {
         return "CONNECT {\"name\":\"" + id + "\",\"cluster\":\"" + cluster + "\"}\r\n" + "INFO {\"server_id\":\"" + id
                 + "\",\"server_name\":\"" + name + "\",\"cluster\":\"" + cluster
                 + "\",\"host\":\"127.0.0.1\",\"port\":1}\r\nPING\r\n";
