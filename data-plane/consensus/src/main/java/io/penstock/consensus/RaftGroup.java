@@ -127,7 +127,7 @@ public interface RaftGroup extends ReplicatedLog {
      * Has this replica leave a disk's reserve free: there it refuses the entries that the group can commit without it.
      * Called before {@link #start}.
      *
-     * @return tells on any thread whether this replica leads a group in which no majority has room for messages
+     * @return tells on any thread whether messages must be refused here; a leader refuses them when no majority has room
      */
     default BooleanSupplier keepReserve(DiskReserve reserve) {
         return () -> false;

@@ -28,7 +28,11 @@ public interface ClusterJoin {
      * @param groups gives the placement groups of each group loop
      */
     ClusterMember member(
-            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity, DiskSpace room);
+            GroupHosts hosts,
+            Function<GroupHost, GroupHosting> groups,
+            RaftEngine raft,
+            StoreIdentity identity,
+            DiskSpace room);
 
     /** Bytes a second that snapshots and repairs may fetch to this node now; 0 for no limit. */
     long copyRate();

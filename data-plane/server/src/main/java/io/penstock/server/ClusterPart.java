@@ -197,7 +197,11 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public ClusterMember member(
-            GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft, StoreIdentity identity, DiskSpace room) {
+            GroupHosts hosts,
+            Function<GroupHost, GroupHosting> groups,
+            RaftEngine raft,
+            StoreIdentity identity,
+            DiskSpace room) {
         String unique = options.jetStream().uniqueTag();
         ClusterSettings settings = new ClusterSettings(
                 name,

@@ -52,10 +52,6 @@ class FullFollowerTest {
         filler.stream("S", "\"num_replicas\":3");
         other.stream("OTHER", "\"num_replicas\":3");
         nodes.awaitWhole(0, "S", 3);
-        if (!nodes.leader(0, "S").equals("n0")) {
-            filler.require("STREAM.LEADER.STEPDOWN.S", "{\"placement\":{\"preferred\":\"n0\"}}");
-            filler.await("STREAM.INFO.S", "/cluster/leader", "n0");
-        }
     }
 
     @AfterEach
@@ -111,6 +107,7 @@ class FullFollowerTest {
         await("a checkpoint of the messages", () -> hasIndexes(2, 4));
 
         fillUp(store(2).resolve("foreign"));
+        await("another leader", () -> List.of("n0", "n1").contains(nodes.leader(0, "S")));
         publish("S", 200);
         other.stream("AFTER", "\"num_replicas\":3");
         await("a snapshot that does not fit", () -> nodes.node(2).log().contains("waits for room"));
@@ -140,6 +137,13 @@ class FullFollowerTest {
 
     /** Publishes more than the disk of n2 takes, and checks that only that replica suffers. */
     private void overfill(String stream) throws Exception {
+        await("a leader with a large disk", () -> {
+            String leader = nodes.leader(0, stream);
+            if (leader.equals("n2")) {
+                filler.ask("STREAM.LEADER.STEPDOWN." + stream, "");
+            }
+            return leader.equals("n0") || leader.equals("n1");
+        });
         publish(stream, CHUNKS_OF_DISK);
         assertThat(free(2)).isGreaterThan(RESERVE_BYTES / 2);
         assertThat(nodes.info(0, stream).at("/cluster/replicas"))

@@ -288,7 +288,8 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         if (!takesMore(from, null)) {
             return false;
         }
-        boolean shared = pendingBytes() < SHARED_PENDING_BYTES && message.content().length() < SMALL_MESSAGE_BYTES;
+        boolean shared =
+                pendingBytes() < SHARED_PENDING_BYTES && message.content().length() < SMALL_MESSAGE_BYTES;
         AccountFlow flow = shared ? null : flows.of(message.account().name());
         if (flow != null && !flow.takesMore(from, message.publisherSocket())) {
             // It counts as sent: a client would repeat it after "no responders", behind its later messages.
@@ -312,7 +313,12 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     void reviewFlows() {
         flows.review((account, dropped) -> {
             mesh.counters().slow.increment();
-            LOG.warn("{} - Node {} is too slow for account {}: {} messages were dropped", label(), serverName(), account, dropped);
+            LOG.warn(
+                    "{} - Node {} is too slow for account {}: {} messages were dropped",
+                    label(),
+                    serverName(),
+                    account,
+                    dropped);
         });
     }
 

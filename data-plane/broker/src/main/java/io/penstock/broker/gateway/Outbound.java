@@ -146,7 +146,10 @@ final class Outbound extends GatewayConnection {
     private void tick() {
         feed.retry();
         flows.review((account, dropped) -> LOG.warn(
-                "Gateway \"{}\" is too slow for account {}: {} messages were dropped", target.region(), account, dropped));
+                "Gateway \"{}\" is too slow for account {}: {} messages were dropped",
+                target.region(),
+                account,
+                dropped));
         later(this::tick, TICK_MILLIS);
     }
 

@@ -64,11 +64,7 @@ public final class AccountFlow extends Backlog {
 
     /** @param onDropped hears the number of messages that are not sent for want of room */
     public AccountFlow(
-            Lanes lanes,
-            SocketConnection connection,
-            MemoryShare share,
-            Order order,
-            LongConsumer onDropped) {
+            Lanes lanes, SocketConnection connection, MemoryShare share, Order order, LongConsumer onDropped) {
         this.connection = connection;
         this.share = share;
         this.order = order;

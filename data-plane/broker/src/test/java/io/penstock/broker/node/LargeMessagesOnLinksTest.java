@@ -34,7 +34,8 @@ class LargeMessagesOnLinksTest {
                         0,
                         List.of(),
                         cluster -> cluster.poolSize(1),
-                        broker -> broker.reload(small(broker.options().toBuilder()).build()));
+                        broker -> broker.reload(
+                                small(broker.options().toBuilder()).build()));
                 RawClient first = peer(node.broker(), "NX");
                 RawClient second = peer(node.broker(), "NY");
                 RawClient third = peer(node.broker(), "NZ")) {

@@ -172,7 +172,7 @@ public final class RaftNode implements RaftEngine {
     public Set<String> heed(Fitness fitness) {
         Set<String> left = new HashSet<>();
         open.forEach((name, log) -> {
-            if (log.heed(fitness, System.nanoTime())) {
+            if (log.endpoint().heed(fitness, System.nanoTime())) {
                 left.add(name);
             }
         });

@@ -54,7 +54,8 @@ record ClusterParts(
         ContentsMeter meter = new ContentsMeter(hosts);
         GroupUsage usage = new GroupUsage(hosts, groups);
         AccountLoader accounts = new AccountLoader(control, settings.accounts());
-        StatusExchange statuses = new StatusExchange(hosts, incarnation, machine, rpc, meter, usage, accounts, health::isDiskFull);
+        StatusExchange statuses =
+                new StatusExchange(hosts, incarnation, machine, rpc, meter, usage, accounts, health::isDiskFull);
         MembershipStatus membership =
                 new MembershipStatus(settings, incarnation, machine, statuses, rpc, control.loop());
         HaAssetLimit haAssets = new HaAssetLimit(machine, usage::haConsumers, settings.haAssetLimit());

@@ -56,7 +56,8 @@ public final class GroupSnapshots implements Snapshots {
     /** The streams of this replica whose deletion the metadata lists. Waits for the loop. */
     private Set<Long> listDeleted() throws IOException {
         Supplier<Set<Long>> list = () -> group.streams().all().stream()
-                .filter(stream -> !group.assignments().knows(stream) && group.assignments().wasDeleted(stream))
+                .filter(stream -> !group.assignments().knows(stream)
+                        && group.assignments().wasDeleted(stream))
                 .map(StreamMachine::id)
                 .collect(Collectors.toSet());
         try {

@@ -92,7 +92,8 @@ public final class GroupEndpoint {
     }
 
     /** Returns whether this replica hangs and leaves requests to others; one thread at a time. Does not wait. */
-    boolean heed(Fitness fitness, long now) {
+    public boolean heed(Fitness fitness, long now) {
+        state.room().review(fitness.full());
         return resignation.review(fitness, elections.ranked(), now);
     }
 
@@ -163,7 +164,8 @@ public final class GroupEndpoint {
             replies.sendError(RaftError.EBUSY, "group " + state.group() + " is behind in applying entries");
             return;
         }
-        if (append.getEntriesCount() > 0 && !state.room().admits(append, state.log().lastIndex(), System.nanoTime())) {
+        if (append.getEntriesCount() > 0
+                && !state.room().admits(append, state.log().lastIndex(), System.nanoTime())) {
             replies.sendError(RaftError.EBUSY, "the disk of this node is at its reserve");
             return;
         }

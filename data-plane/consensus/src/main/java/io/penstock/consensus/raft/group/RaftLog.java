@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.penstock.consensus.DiskReserve;
-import io.penstock.consensus.Fitness;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
@@ -432,21 +431,13 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         endTransfer("node " + node.name() + " no longer leads, and knows no successor", false);
     }
 
-    /** Takes what the node knows of health and disks; see {@link GroupEndpoint#heed}. */
-    public boolean heed(Fitness fitness, long now) {
-        state.room().review(fitness.full());
-        if (role == Role.LEADER && state.room().avoids(node.name())) {
-            yieldLeadership();
-        }
-        return endpoint.heed(fitness, now);
-    }
-
     /** The disk has no room here: hands leadership on if there is anyone to take it. Any thread. */
     private void yieldLeadership() {
         delivery.event(() -> {
             if (role == Role.LEADER && !transfer.active()) {
                 // Asked again and again while the disk takes nothing.
-                var _ = transferLeadership("").exceptionally(failure -> {
+                String chosen = new ReplicaView(node, this, state, handle).successorWithRoom(elections.ranked());
+                var _ = transferLeadership(chosen).exceptionally(failure -> {
                     LOG.debug("group {} stays here, the disk full: {}", name, failure.getMessage());
                     return null;
                 });
@@ -510,8 +501,8 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public BooleanSupplier keepReserve(DiskReserve reserve) {
-        state.room().keep(reserve);
-        return () -> role == Role.LEADER && !state.room().majorityHasRoom();
+        state.room().keep(reserve, this::yieldLeadership);
+        return () -> role == Role.LEADER ? state.room().refusesMessages() : reserve.full();
     }
 
     @Override

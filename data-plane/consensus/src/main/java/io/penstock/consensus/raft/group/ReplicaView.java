@@ -42,6 +42,19 @@ final class ReplicaView {
                 .orElse(candidates.isEmpty() ? "" : candidates.getFirst().node());
     }
 
+    /** As {@link #successor}, or else a voter that was sick lately: it is a better leader than one with a full disk. */
+    String successorWithRoom(List<String> order) {
+        String well = successor(order);
+        return !well.isEmpty()
+                ? well
+                : replicas().stream()
+                        .filter(replica -> replica.onlineFollower() && replica.current())
+                        .map(Replica::node)
+                        .filter(replica -> !state.room().isFull(replica))
+                        .findFirst()
+                        .orElse("");
+    }
+
     private Replica describe(String replica, boolean voter) {
         boolean leads = replica.equals(group.leader());
         boolean avoided = state.isAvoided(replica) || state.room().avoids(replica);

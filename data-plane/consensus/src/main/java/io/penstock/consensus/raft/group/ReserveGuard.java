@@ -33,6 +33,7 @@ final class ReserveGuard {
     /** Null for a group that may use the reserve. */
     private volatile DiskReserve disk;
 
+    private volatile Runnable transfer = () -> {};
     private volatile Set<String> fullNodes = Set.of();
     private volatile boolean majorityHasRoom = true;
 
@@ -54,7 +55,9 @@ final class ReserveGuard {
         this.members = members;
     }
 
-    void keep(DiskReserve reserve) {
+    /** @param leave runs again and again while this replica leads and should leave that to one with room */
+    void keep(DiskReserve reserve, Runnable leave) {
+        transfer = leave;
         disk = reserve;
     }
 
@@ -64,6 +67,9 @@ final class ReserveGuard {
         majorityHasRoom = members.get().quorums().stream()
                 .allMatch(voters -> voters.stream().noneMatch(this::isFull)
                         || 2 * voters.stream().filter(this::storesEntries).count() > voters.size());
+        if (avoids(node.name()) && engine.leads()) {
+            transfer.run();
+        }
     }
 
     private boolean storesEntries(String voter) {
@@ -77,9 +83,9 @@ final class ReserveGuard {
         return fullNodes.contains(replica);
     }
 
-    /** False when the group cannot commit without a voter whose disk is at its reserve. */
-    boolean majorityHasRoom() {
-        return majorityHasRoom;
+    /** For a leader. One that is about to transfer the group goes on meanwhile, in the first half of its reserve. */
+    boolean refusesMessages() {
+        return !majorityHasRoom || disk.freeNow() < disk.reserve() / 2;
     }
 
     /** Whether a replica must leave leading to those that have room. */

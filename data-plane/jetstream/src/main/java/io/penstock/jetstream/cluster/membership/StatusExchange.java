@@ -247,7 +247,9 @@ public final class StatusExchange {
                 machine.leader(),
                 hosts.all().size(),
                 // A full disk leaves unwritten messages in memory. Its node takes no more, so it bounds nobody.
-                diskFull.getAsBoolean() ? List.of() : List.copyOf(hosts.accounts().memory().atBound()),
+                diskFull.getAsBoolean()
+                        ? List.of()
+                        : List.copyOf(hosts.accounts().memory().atBound()),
                 hosts.accounts().plans().freeUse(false),
                 hosts.accounts().plans().freeUse(true));
     }
