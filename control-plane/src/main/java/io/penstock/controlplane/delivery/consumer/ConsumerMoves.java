@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.consumer;
 
+import io.penstock.protocol.PatternSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -151,14 +152,14 @@ class ConsumerMoves {
                 .filter(one -> !one.config().path("direct").asBoolean())
                 .toList();
         List<String> filters = consumer.subjects();
+        PatternSet own = new PatternSet(filters);
         List<ConsumerInfo> sharing = all.stream()
                 .filter(other -> !other.name().equals(consumer.name()))
-                .filter(other -> other.subjects().stream()
-                        .anyMatch(theirs -> filters.stream().anyMatch(own -> SubjectPatterns.overlap(own, theirs))))
+                .filter(other -> own.overlaps(new PatternSet(other.subjects())))
                 .toList();
         long last = sharing.stream()
                 .filter(other ->
-                        !startsWithLastPerSubject(other) && filters.stream().allMatch(own -> covers(other, own)))
+                        !startsWithLastPerSubject(other) && filters.stream().allMatch(new PatternSet(other.subjects())::covers))
                 .mapToLong(ConsumerInfo::deliveredStreamSeq)
                 .reduce(Math.min(target - 1, stream.lastSeq()), Math::min);
         MatchCounter counter = new MatchCounter(scans::readAndCount, account, stream);

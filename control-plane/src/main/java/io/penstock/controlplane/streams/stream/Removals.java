@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.protocol.PatternSet;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
@@ -65,8 +66,7 @@ public class Removals {
     /** The `impact` of a consumer's new configuration: an interest stream loses what its filter no longer matches. */
     public ObjectNode ofConsumerUpdate(String account, ConsumerInfo consumer, ConsumerInfo next) {
         List<String> filters = next.subjects();
-        boolean narrower = consumer.subjects().stream()
-                .anyMatch(old -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(old, filter)));
+        boolean narrower = !consumer.subjects().stream().allMatch(new PatternSet(filters)::covers);
         return narrower ? ofConsumer(account, consumer, filters) : impact(StreamInfo.NONE, Count.NONE);
     }
 
@@ -96,11 +96,9 @@ public class Removals {
     }
 
     private OptionalLong unmatched(String account, String stream, List<String> filters) {
+        PatternSet kept = new PatternSet(filters);
         return subjects.sum(
-                new StreamSubjects.Query(account, stream, ">"),
-                held -> filters.stream().anyMatch(filter -> SubjectPatterns.isWithin(held.name(), filter))
-                        ? 0
-                        : held.messages());
+                new StreamSubjects.Query(account, stream, ">"), held -> kept.covers(held.name()) ? 0 : held.messages());
     }
 
     /** The `impact` of removing so many of a stream's messages. */
