@@ -60,6 +60,10 @@ public final class Tenant implements AutoCloseable {
         return node.port();
     }
 
+    public int mqttPort() {
+        return node.mqttPort();
+    }
+
     public String url() {
         return "nats://" + user + ":" + user + "@127.0.0.1:" + node.port();
     }

@@ -1,5 +1,6 @@
 package io.penstock.benchmarks.neighbours;
 
+import java.util.stream.Stream;
 import io.penstock.benchmarks.accounts.AckProbe;
 import io.penstock.benchmarks.accounts.Tenant;
 import io.penstock.benchmarks.comparison.Report;
@@ -78,8 +79,10 @@ public final class NeighboursCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Disturbances.Case> cases =
-                selection.of(largest ? LargestLists.CASES : Disturbances.CASES, Disturbances.Case::name);
+        List<Disturbances.Case> all = largest
+                ? Stream.concat(LargestLists.CASES.stream(), LargestClientLists.CASES.stream()).toList()
+                : Disturbances.CASES;
+        List<Disturbances.Case> cases = selection.of(all, Disturbances.Case::name);
         boolean whole = startAndMeasure(cases, new ArrayList<>());
         print();
         return whole ? 0 : 1;
@@ -93,7 +96,8 @@ public final class NeighboursCommand implements Callable<Integer> {
         }
         Side side = sides.get(started.size());
         boolean withLimits = side == Side.OURS && cases.stream().anyMatch(Disturbances.Case::limited);
-        String accounts = Tenant.accounts(withLimits ? "rate_limits { " + rateLimits + " }" : "");
+        String tenants = Tenant.accounts(withLimits ? "rate_limits { " + rateLimits + " }" : "");
+        String accounts = largest ? LargestClientLists.configure(tenants) : tenants;
         String block = "sync_interval: " + (fsync ? "always" : "\"2m\"") + "\n" + (side == Side.OURS ? jetStream : "");
         try (Cluster cluster =
                 Cluster.start(servers.executable(side), nodes, new Node.Settings(block, accounts, Map.of()))) {
