@@ -1,5 +1,6 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.MessageTarget;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MoveMark;
@@ -20,6 +21,14 @@ public final class Router {
     /** What a handler counts as against the turn, in deliveries. */
     private static final int HANDLER_WORK = 16;
 
+    /** The service imports that one message may pass on all its paths, which multiply where imports overlap. */
+    private static final int MAX_IMPORTS_PASSED = 1_000;
+
+    /** An import copies the headers and repeats the deliveries, so each of these amounts counts as one more. */
+    private static final int HEADER_BYTES_PER_IMPORT = 4096;
+
+    private static final int RECEIVERS_PER_IMPORT = 256;
+
     private final Lane lane;
     private final String serverName;
     private final QueueRelay relay;
@@ -28,6 +37,7 @@ public final class Router {
     final LeafRouter leaves;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
     private int depth;
+    private int importsPassed;
     private int withheld;
 
     Router(Lane lane, String serverName, Routers all) {
@@ -51,6 +61,9 @@ public final class Router {
     public Envelope begin() {
         if (depth == MAX_DEPTH) {
             return null;
+        }
+        if (depth == 0) {
+            importsPassed = 0;
         }
         if (envelopes[depth] == null) {
             envelopes[depth] = new Envelope(this);
@@ -175,6 +188,7 @@ public final class Router {
                 receivers += deliver(message, hop);
             }
         }
+        lane.spend(plan.groups.length);
         for (DeliveryPlan.Group group : plan.groups) {
             receivers += deliverToGroup(message, plan, group);
         }
@@ -450,9 +464,21 @@ public final class Router {
         return AuthorityRules.mayImport(message, hop.sub().original().account(), subject, imported);
     }
 
-    private static int call(SubscriptionEntry sub, SubscriptionTarget.Handler target, Envelope message) {
+    private int passImport(MessageTarget function, Envelope message) {
+        if (importsPassed >= MAX_IMPORTS_PASSED) {
+            countWithheld();
+            return 0;
+        }
+        importsPassed += 1 + message.headersLength() / HEADER_BYTES_PER_IMPORT;
+        int reached = function.deliver(message);
+        importsPassed += reached / RECEIVERS_PER_IMPORT;
+        return reached;
+    }
+
+    private int call(SubscriptionEntry sub, SubscriptionTarget.Handler target, Envelope message) {
         try {
-            return target.function().deliver(message);
+            MessageTarget function = target.function();
+            return function.leavesAccount() ? passImport(function, message) : function.deliver(message);
         } catch (RuntimeException e) {
             LOG.error(
                     "a subscriber of the server failed for {} in account {}",
