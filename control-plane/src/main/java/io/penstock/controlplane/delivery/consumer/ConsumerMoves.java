@@ -1,6 +1,5 @@
 package io.penstock.controlplane.delivery.consumer;
 
-import io.penstock.protocol.PatternSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +11,7 @@ import io.penstock.controlplane.clients.broker.StreamScans;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.Removals;
+import io.penstock.protocol.PatternSet;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,8 +158,8 @@ class ConsumerMoves {
                 .filter(other -> own.overlaps(new PatternSet(other.subjects())))
                 .toList();
         long last = sharing.stream()
-                .filter(other ->
-                        !startsWithLastPerSubject(other) && filters.stream().allMatch(new PatternSet(other.subjects())::covers))
+                .filter(other -> !startsWithLastPerSubject(other)
+                        && filters.stream().allMatch(new PatternSet(other.subjects())::covers))
                 .mapToLong(ConsumerInfo::deliveredStreamSeq)
                 .reduce(Math.min(target - 1, stream.lastSeq()), Math::min);
         MatchCounter counter = new MatchCounter(scans::readAndCount, account, stream);

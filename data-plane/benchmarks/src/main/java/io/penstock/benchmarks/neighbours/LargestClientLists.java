@@ -132,7 +132,9 @@ final class LargestClientLists {
                 .toList();
         Connect connect = Connect.of(MqttWireClient.V3, "loud").login("denied", "denied");
         try (MqttWireClient client = MqttWireClient.connect(on.tenant().mqttPort(), connect)) {
-            long granted = client.subscribe(filters, 1).stream().filter(code -> code == 1).count();
+            long granted = client.subscribe(filters, 1).stream()
+                    .filter(code -> code == 1)
+                    .count();
             client.sendUnsubscribe(filters);
             client.expect(Packet.Type.UNSUBACK);
             return String.format("%,d filters granted", granted);

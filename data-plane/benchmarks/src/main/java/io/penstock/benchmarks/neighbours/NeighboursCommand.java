@@ -1,6 +1,5 @@
 package io.penstock.benchmarks.neighbours;
 
-import java.util.stream.Stream;
 import io.penstock.benchmarks.accounts.AckProbe;
 import io.penstock.benchmarks.accounts.Tenant;
 import io.penstock.benchmarks.comparison.Report;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,7 +80,8 @@ public final class NeighboursCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Disturbances.Case> all = largest
-                ? Stream.concat(LargestLists.CASES.stream(), LargestClientLists.CASES.stream()).toList()
+                ? Stream.concat(LargestLists.CASES.stream(), LargestClientLists.CASES.stream())
+                        .toList()
                 : Disturbances.CASES;
         List<Disturbances.Case> cases = selection.of(all, Disturbances.Case::name);
         boolean whole = startAndMeasure(cases, new ArrayList<>());

@@ -194,7 +194,7 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     protected void permissionsChanged() {
-        subscriptions.apply(permissions()).forEach(this::refuse);
+        subscriptions.applyPermissions(this::refuse, () -> {});
     }
 
     @Override

@@ -11,10 +11,8 @@ import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Turns;
 import io.penstock.protocol.Subjects;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -108,29 +106,6 @@ public final class ConnectionSubscriptions {
         connection.unsubscribed(sub.sid());
         sub.account().graph().remove(sub);
         connection.memory.release(sub.cost());
-    }
-
-    /** Applies other permissions; gives the errors of those that had to go. */
-    public List<String> apply(Permissions permissions) {
-        List<String> errors = new ArrayList<>();
-        for (SubscriptionEntry sub : List.copyOf(bySid.values())) {
-            if (sub.account().isManaged() && sub.pattern().equals(SystemDenials.CALLOUT_REQUEST)) {
-                // The callout may be turned on again. The router gives requests only to the current service.
-                continue;
-            }
-            if (!permissions.canSubscribe(sub.pattern(), sub.queue())) {
-                bySid.remove(sub.sid());
-                removed(sub);
-                errors.add(ErrorText.subscriptionRemoved(sub.pattern(), sub.queue(), sub.sid()));
-                continue;
-            }
-            DenyFilter filter = connection.denyFilter(sub.pattern(), sub.queue());
-            if (filter != null || sub.filter() != null) {
-                sub.setFilter(filter);
-                sub.account().graph().filterChanged(sub);
-            }
-        }
-        return errors;
     }
 
     /** Applies the connection's present permissions, in turns. {@code removed} gets the error of each that has to go. */

@@ -24,6 +24,7 @@ public final class LinkRules {
     private final Direction in;
     private final Direction out;
     private final Permissions permissions;
+    private final DenyFilter keptSubjects = DenyFilter.shared(this::keeps);
 
     /**
      * One direction.
@@ -154,9 +155,7 @@ public final class LinkRules {
                 && out.kept.stream().noneMatch(kept -> Subjects.overlap(kept, pattern))) {
             return null;
         }
-        return new DenyFilter(subject -> keeps(subject)
-                || !permissions.canSubscribe(subject, queue)
-                || permissions.isForeignInbox(pattern, subject, queue));
+        return keptSubjects.or(permissions.forbiddenSubjects(pattern, queue));
     }
 
     /** Denials for messages that show another subject than the one they are routed by; null when there are none. */

@@ -12,9 +12,18 @@ record Match(int qos, boolean retainAsPublished, List<Integer> identifiers) {
         return new Match(subscription.qos(), subscription.retainAsPublished(), id == 0 ? List.of() : List.of(id));
     }
 
-    Match and(Match other) {
-        List<Integer> all = new ArrayList<>(identifiers);
-        all.addAll(other.identifiers);
-        return new Match(Math.max(qos, other.qos), retainAsPublished || other.retainAsPublished, all);
+    static Match of(List<Match> all) {
+        if (all.size() == 1) {
+            return all.getFirst();
+        }
+        int qos = 0;
+        boolean retainAsPublished = false;
+        List<Integer> identifiers = new ArrayList<>();
+        for (Match each : all) {
+            qos = Math.max(qos, each.qos);
+            retainAsPublished |= each.retainAsPublished;
+            identifiers.addAll(each.identifiers);
+        }
+        return new Match(qos, retainAsPublished, identifiers);
     }
 }

@@ -248,12 +248,12 @@ final class SubscriptionTable {
      * @param own whether this client published the message
      */
     Match match(String subject, boolean own) {
-        Match all = null;
+        List<Match> all = new ArrayList<>(1);
         for (Entry entry : slots) {
             if (entry != null && entry.takes(subject, own)) {
-                all = all == null ? entry.match : all.and(entry.match);
+                all.add(entry.match);
             }
         }
-        return all;
+        return all.isEmpty() ? null : Match.of(all);
     }
 }

@@ -7,8 +7,11 @@ import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.claims.PresetMarks;
 import io.penstock.protocol.Subjects;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,8 +32,11 @@ public final class Permissions {
     /** Heap bytes of a list entry without its text. */
     private static final int ENTRY_BYTES = 96;
 
-    /** List entries that take about as long to check as one delivery. */
-    private static final int ENTRIES_PER_WORK_UNIT = 32;
+    /** Characters of entries that take about as long to check as one delivery. */
+    private static final int CHARS_PER_WORK_UNIT = 1024;
+
+    /** What an entry counts as beyond its text. */
+    private static final int ENTRY_CHARS = 16;
 
     private final SubjectPermission publish;
     private final SubjectPermission subscribe;
@@ -41,12 +47,19 @@ public final class Permissions {
     private final List<PatternEntry> subscribeDeny;
     private final boolean device;
     private final boolean calloutService;
-    private final DenyFilter plainDenials;
+    private final boolean allowsQueues;
     private final boolean deniesQueues;
     private final boolean ownInboxes;
     private final boolean hidesInboxes;
     private final OwnConsumers ownConsumers;
     private final int work;
+
+    // Subscriptions share these, so that a message reads each list once however many of them it matches.
+    private final DenyFilter plainDenials = DenyFilter.shared(this::withholds);
+    private final DenyFilter unnamedInternals = DenyFilter.shared(subject -> isUnnamedInternal(subject, null));
+    private final DenyFilter foreignInboxes = DenyFilter.shared(subject -> isForeignInbox(">", subject, null));
+    private final DenyFilter forbidden = DenyFilter.shared(subject -> !canSubscribe(subject, null));
+    private final Function<String, BitSet> denialsOfSubject = this::denialsMatching;
 
     /** @param responses null when replies get no leave of their own */
     public Permissions(SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses) {
@@ -76,9 +89,8 @@ public final class Permissions {
                         .filter(entry -> entry.queue() == null)
                         .map(PatternEntry::subject)
                         .toList());
-        this.work = (publish.allow().size() + publish.deny().size() + subscribeAllow.size() + subscribeDeny.size())
-                / ENTRIES_PER_WORK_UNIT;
-        this.plainDenials = new DenyFilter(subject -> withholds(subject, null));
+        this.work = (int) (sum(ENTRY_CHARS) / CHARS_PER_WORK_UNIT);
+        this.allowsQueues = subscribeAllow.stream().anyMatch(entry -> entry.queue() != null);
         this.deniesQueues = subscribeDeny.stream().anyMatch(entry -> entry.queue() != null);
         this.ownInboxes = subscribe.allow().contains(PresetMarks.OWN_INBOXES);
         this.hidesInboxes = ownInboxes
@@ -118,9 +130,13 @@ public final class Permissions {
 
     /** Heap bytes of the lists. */
     public long bytes() {
+        return sum(ENTRY_BYTES);
+    }
+
+    private long sum(int ofEntry) {
         return Stream.of(publish.allow(), publish.deny(), subscribe.allow(), subscribe.deny())
                 .flatMap(List::stream)
-                .mapToLong(entry -> (long) ENTRY_BYTES + entry.length())
+                .mapToLong(entry -> (long) ofEntry + entry.length())
                 .sum();
     }
 
@@ -207,17 +223,36 @@ public final class Permissions {
         DenyFilter listed = isOwnCallout(pattern) ? null : listedDenials(pattern, queue);
         DenyFilter others = forDevice(listed, pattern, queue);
         return ownInboxes && startsWithWildcard(pattern)
-                ? new DenyFilter(subject ->
-                        isForeignInbox(pattern, subject, queue) || (others != null && others.denies(subject)))
+                ? foreignInboxes(pattern, queue).or(others)
                 : others;
+    }
+
+    private DenyFilter foreignInboxes(String pattern, String queue) {
+        return queue != null && allowsQueues
+                ? new DenyFilter(subject -> isForeignInbox(pattern, subject, queue))
+                : foreignInboxes;
+    }
+
+    /** Keeps back every subject that may not be subscribed to, for a pattern that was not judged as a whole. */
+    public DenyFilter forbiddenSubjects(String pattern, String queue) {
+        DenyFilter listed = queue != null && (allowsQueues || deniesQueues)
+                ? new DenyFilter(subject -> !canSubscribe(subject, queue))
+                : forbidden;
+        return ownInboxes && !Inboxes.isSingle(pattern) ? listed.or(foreignInboxes(pattern, queue)) : listed;
     }
 
     private DenyFilter forDevice(DenyFilter listed, String pattern, String queue) {
         if (!device || !startsWithWildcard(pattern)) {
             return listed;
         }
-        return new DenyFilter(subject ->
-                (isInternal(subject) && !isAllowed(subject, queue)) || (listed != null && listed.denies(subject)));
+        DenyFilter internals = queue != null && allowsQueues
+                ? new DenyFilter(subject -> isUnnamedInternal(subject, queue))
+                : unnamedInternals;
+        return internals.or(listed);
+    }
+
+    private boolean isUnnamedInternal(String subject, String queue) {
+        return isInternal(subject) && !isAllowed(subject, queue);
     }
 
     /** Whether the subject is an inbox that a subscription to this pattern must not get, although one that names it may. */
@@ -235,18 +270,34 @@ public final class Permissions {
         for (int i = 0; i < subscribeDeny.size(); i++) {
             PatternEntry entry = subscribeDeny.get(i);
             if (entry.concerns(queue) && Subjects.overlap(entry.subject(), pattern)) {
-                return queue != null && deniesQueues
-                        ? new DenyFilter(subject -> withholds(subject, queue))
-                        : plainDenials;
+                return queue != null && deniesQueues ? queueDenials(queue) : plainDenials;
             }
         }
         return null;
     }
 
-    private boolean withholds(String subject, String queue) {
+    private DenyFilter queueDenials(String queue) {
+        BitSet ofQueue = denials(entry -> entry.concerns(queue));
+        return new DenyFilter(
+                (subject, answers) -> answers.of(denialsOfSubject, subject).intersects(ofQueue));
+    }
+
+    private BitSet denialsMatching(String subject) {
+        return denials(entry -> Subjects.matches(entry.subject(), subject));
+    }
+
+    private BitSet denials(Predicate<PatternEntry> test) {
+        BitSet found = new BitSet();
+        for (int i = 0; i < subscribeDeny.size(); i++) {
+            found.set(i, test.test(subscribeDeny.get(i)));
+        }
+        return found;
+    }
+
+    private boolean withholds(String subject) {
         for (int i = 0; i < subscribeDeny.size(); i++) {
             PatternEntry entry = subscribeDeny.get(i);
-            if (entry.concerns(queue) && Subjects.matches(entry.subject(), subject)) {
+            if (entry.queue() == null && Subjects.matches(entry.subject(), subject)) {
                 return true;
             }
         }

@@ -1,7 +1,7 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.MessageTarget;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.permission.DenyFilter;

@@ -54,7 +54,7 @@ class LongListsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "PERMISSIONS", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     void subscriptionsComeAndGoInTurns(Ending ending) throws Exception {
         start(1);
         TestingTurns turns = new TestingTurns();
