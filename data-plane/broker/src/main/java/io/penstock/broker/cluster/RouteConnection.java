@@ -298,7 +298,11 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         Outbox outbox = from.outbox(this);
         outbox.chargeTo(flow);
         boolean tagged = (message.isFromRegion() || !message.leafCluster().isEmpty()) && knowsLeaves();
-        RouteEncoder.write(outbox, message, !dedicated, tagged, place);
+        if (!RouteEncoder.write(
+                outbox, message, !dedicated, tagged, place, context.options().maxControlLine())) {
+            message.withhold();
+            return false;
+        }
         AccountLane counters = message.account().graph().lane(from);
         counters.routeOutMessages++;
         counters.routeOutBytes += message.content().length();

@@ -194,7 +194,11 @@ final class Outbound extends GatewayConnection {
             return false;
         }
         Outbox outbox = from.outbox(flow);
-        RouteEncoder.write(outbox, message, true, !message.leafCluster().isEmpty(), place);
+        int maxLine = context.node().options().maxControlLine();
+        if (!RouteEncoder.write(outbox, message, true, !message.leafCluster().isEmpty(), place, maxLine)) {
+            message.withhold();
+            return false;
+        }
         outbox.passFrom(watch.pieceBytes());
         AccountLane counters = message.account().graph().lane(from);
         counters.gatewayOutMessages++;

@@ -15,18 +15,42 @@ public final class RouteEncoder {
     private RouteEncoder() {}
 
     /**
+     * Writes a message in lines that the other server accepts. A longer line would end the connection for all accounts.
+     *
      * @param withAccount false on a route that carries one account only
      * @param tagged whether to name the gateway or the leaf link that the message came by
      * @param place the other node's place in the message's delivery plan
+     * @return false if its subjects alone are too long, and nothing is written
      */
-    public static void write(Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place) {
+    public static boolean write(
+            Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place, int maxControlLine) {
+        long line = (long) maxControlLine * Greeting.LINE_FACTOR;
+        int head = headLength(message, place);
+        if (head <= line) {
+            writeLine(outbox, message, withAccount, tagged, place, head);
+            return true;
+        }
+        if (head - message.choices().length(place) > line / 2) {
+            return false;
+        }
+        boolean onlyTraced = message.trace() != null && message.trace().isOnly();
+        message.choices().inParts(place, (int) (line / 4), part -> {
+            if (part == place || !onlyTraced) {
+                writeLine(outbox, message, withAccount, tagged, part, headLength(message, part));
+            }
+        });
+        return true;
+    }
+
+    private static void writeLine(
+            Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place, int head) {
         Content content = message.content();
         boolean asItCame = content.hasTail()
                 && message.shownSlice().isEmpty()
                 && message.choices().length(place) == 0
                 && !AuthorityMark.isNeeded(message);
         Content.Form form = asItCame ? Content.Form.TAIL : Content.Form.WITH_HEADERS;
-        byte[] out = outbox.beginMessage(headLength(message, place), content, form);
+        byte[] out = outbox.beginMessage(head, content, form);
         int at = tagged ? writeTaggedVerb(message, out, outbox.position()) : writeVerb(message, out, outbox.position());
         int p = writeSubject(message, withAccount, out, at);
         outbox.endMessage(

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
@@ -11,7 +12,9 @@ import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.testing.TestingTurns;
 import io.penstock.broker.transport.Content;
 import io.penstock.protocol.SubjectMappings;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -123,5 +126,39 @@ class LongListsTest {
 
         assertThat(client.exchange("SUB > 1\r\nPUB m." + "x".repeat(token) + " 0\r\n\r\n"))
                 .contains(answer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 10", "40, 4000"})
+    void aMessageForManyQueueGroupsCrossesItsRouteAndReachesEachOnce(int groups, int nameLength) throws Exception {
+        start(2);
+        client.exchange(lines(groups, i -> "SUB s " + "q".repeat(nameLength) + i + " " + i) + "SUB s plain\r\n");
+        client.exchange("SUB end end\r\n");
+        TestingEmbeddedNodes.awaitInterest(nodes.get(1), "A", "end");
+
+        try (RawClient publisher = nodes.get(1).connect("a")) {
+            publisher.exchange("PUB s 0\r\n\r\nPUB end 0\r\n\r\n");
+        }
+
+        List<String> received = List.of(client.until("MSG end").split("\r\n\r\n"));
+        Set<String> expected = new HashSet<>(Set.of("MSG s plain 0"));
+        IntStream.range(0, groups).forEach(i -> expected.add("MSG s " + i + " 0"));
+        assertThat(received).hasSize(groups + 1);
+        assertThat(Set.copyOf(received)).isEqualTo(expected);
+    }
+
+    @Test
+    void aSubjectTooLongForARouteDoesNotCloseIt() throws Exception {
+        start(2);
+        client.exchange("SUB > 1\r\n");
+        TestingEmbeddedNodes.awaitInterest(nodes.get(1), "A", "end");
+        var server = nodes.get(1).broker().accounts().find("A").internalClient(ConnectionKind.JETSTREAM);
+
+        assertThat(server.publish("x".repeat(70_000), null, new byte[0], new byte[0]))
+                .isFalse();
+        server.publish("end", null, new byte[0], new byte[0]);
+        server.flush();
+
+        assertThat(client.line()).isEqualTo("MSG end 1 0");
     }
 }
