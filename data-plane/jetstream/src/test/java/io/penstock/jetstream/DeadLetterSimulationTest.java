@@ -193,7 +193,7 @@ class DeadLetterSimulationTest {
             for (int tries = 0; ; tries++) {
                 Message ack = nodes.request(SECOND, subject, value, "Nats-Msg-Id", value);
                 faults.bury();
-                if (ack != null && !ack.payload().isEmpty()) {
+                if (ack != null && ack.isVerdict()) {
                     assertThat(TestingSimNode.json(ack).get("error")).isNull();
                     return;
                 }

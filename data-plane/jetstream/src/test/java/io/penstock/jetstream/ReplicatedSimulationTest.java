@@ -165,7 +165,7 @@ class ReplicatedSimulationTest {
             for (int tries = 0; ack == null; tries++) {
                 Message answer =
                         nodes.request(SECOND, model.name + "." + random.nextInt(3), value, "Nats-Msg-Id", "id" + value);
-                ack = answer == null || answer.payload().isEmpty() ? null : TestingSimNode.json(answer);
+                ack = answer == null || !answer.isVerdict() ? null : TestingSimNode.json(answer);
                 faults.bury();
                 if (tries == 20) {
                     // A majority is not there, or cannot be had: it is time to mend.
@@ -208,7 +208,7 @@ class ReplicatedSimulationTest {
                 faults.bury();
             }
             model.batches.add(batch);
-            JsonNode ack = answer == null || answer.payload().isEmpty() ? null : TestingSimNode.json(answer);
+            JsonNode ack = answer == null || !answer.isVerdict() ? null : TestingSimNode.json(answer);
             if (ack == null) {
                 return;
             }

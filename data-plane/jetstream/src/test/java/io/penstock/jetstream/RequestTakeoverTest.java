@@ -153,6 +153,36 @@ class RequestTakeoverTest {
     }
 
     @Test
+    void answersThePurgeOfAnUploadAgainAfterALeaderStepsDown() {
+        cluster.api("STREAM.CREATE.OBJ_B", "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"],\"num_replicas\":3}");
+        cluster.nodes.run(SECOND);
+        List<Message> upload = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.old\"}");
+        cluster.nodes.run(SECOND);
+        upload.clear();
+        send("$JS.API.STREAM.LEADER.STEPDOWN.OBJ_B", "");
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(upload).singleElement().matches(answer -> answer.payload().contains("\"success\":true"));
+    }
+
+    @Test
+    void doesNotRepeatThePurgeOfAnUploadInANewBucketOfTheSameName() {
+        String config = "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"],\"num_replicas\":3}";
+        cluster.api("STREAM.CREATE.OBJ_B", config);
+        cluster.nodes.run(SECOND);
+        List<Message> upload = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.old\"}");
+        cluster.nodes.run(SECOND);
+        cluster.api("STREAM.DELETE.OBJ_B", "");
+        cluster.api("STREAM.CREATE.OBJ_B", config);
+        cluster.store("$O.B.C.old");
+        send("$JS.API.STREAM.LEADER.STEPDOWN.OBJ_B", "");
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(upload).hasSize(1);
+        assertThat(cluster.info("OBJ_B").at("/state/messages").asInt()).isOne();
+    }
+
+    @Test
     void createsNoOtherConsumerThatAKilledLeaderMayHaveCreated() {
         createConsumer(".deleted", "'num_replicas':1");
         cluster.nodes.run(SECOND / 50);

@@ -138,7 +138,7 @@ class SourcingSimulationTest {
             for (int tries = 0; ; tries++) {
                 Message answer = nodes.request(SECOND, subject, payload, withId);
                 faults.bury();
-                if (answer != null && !answer.payload().isEmpty()) {
+                if (answer != null && answer.isVerdict()) {
                     assertThat(error(TestingSimNode.json(answer)))
                             .as(answer.payload())
                             .isZero();

@@ -475,7 +475,7 @@ final class TestingMembers {
     /** Publishes once; null when there is no acknowledgement. */
     JsonNode publish(String subject, String payload, String id) {
         Message ack = request(router, SECOND, subject, payload, "Nats-Msg-Id", id);
-        return ack == null || ack.payload().isEmpty() ? null : TestingSimNode.json(ack);
+        return ack == null || !ack.isVerdict() ? null : TestingSimNode.json(ack);
     }
 
     /** Publishes 60 bytes until there is an answer; its error, 0 when they were stored. */

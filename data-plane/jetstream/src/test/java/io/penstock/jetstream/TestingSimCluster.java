@@ -559,7 +559,7 @@ final class TestingSimCluster {
     JsonNode publish(String subject, String payload, String id) {
         for (int i = 0; i < 100; i++) {
             Message ack = request(SECOND, subject, payload, "Nats-Msg-Id", id);
-            if (ack != null && !ack.payload().isEmpty()) {
+            if (ack != null && ack.isVerdict()) {
                 return TestingSimNode.json(ack);
             }
         }

@@ -66,6 +66,11 @@ final class TestingSimNode {
             return headers.isEmpty() && payload.contains("\"err_code\":10008");
         }
 
+        /** Whether a stream has judged the publish that this answers. */
+        boolean isVerdict() {
+            return !payload.isEmpty() && !isNotTaken();
+        }
+
         String header(String name) {
             int at = headers.indexOf("\n" + name + ":");
             return at < 0

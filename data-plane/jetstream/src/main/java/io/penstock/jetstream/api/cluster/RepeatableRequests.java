@@ -13,10 +13,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Tells which of an account's kept requests do no harm if they run twice: reads, the creation of a named ordered consumer, and
- * the purge of one upload's chunks, for which a put would otherwise wait until its deadline.
- */
+/** Tells which of an account's kept requests do no harm if they run twice: reads, and the creation of a named ordered consumer. */
 final class RepeatableRequests {
     private static final String CREATE = "$JS.API.CONSUMER.CREATE.";
     private static final String DELETE = "$JS.API.CONSUMER.DELETE.";
@@ -32,12 +29,10 @@ final class RepeatableRequests {
     }
 
     boolean contains(ApiCall call) {
-        return ApiSubjects.onlyReads(call.subject())
-                || (call.subject().startsWith(CREATE) && createsReader(call))
-                || purgesChunks(call);
+        return ApiSubjects.onlyReads(call.subject()) || (call.subject().startsWith(CREATE) && createsReader(call));
     }
 
-    /** Each upload has a chunk subject of its own, which gets no messages after its purge. */
+    /** Whether it purges the chunks of one upload. Each has a subject of its own, which gets no messages after its purge. */
     static boolean purgesChunks(ApiCall call) {
         if (!call.subject().startsWith(PURGE_BUCKET)) {
             return false;

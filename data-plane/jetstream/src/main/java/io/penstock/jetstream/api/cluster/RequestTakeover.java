@@ -4,6 +4,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.api.cluster.SkippedRequests.Entry;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
@@ -32,8 +33,10 @@ import java.util.stream.Collectors;
  * as a sliced purge, gets 10008.
  *
  * <p>For 5 s after a node is lost, it may have run any kept request. Only {@link RepeatableRequests} that arrived from
- * about that moment on are then taken over, and their clients may get a second answer. The purge of an upload's chunks is
- * taken over whenever it arrived, because the lost node may have been slow to store the upload before it.
+ * about that moment on are then taken over, and their clients may get a second answer.
+ *
+ * <p>A new leader runs each kept purge of an upload's chunks without asking, because a put waits until its deadline if the
+ * last leader took its purge and did not answer.
  */
 public final class RequestTakeover {
     /** The default timeout of most clients. */
@@ -85,11 +88,18 @@ public final class RequestTakeover {
     /** Keeps a request that had no effect and got no answer on this node. */
     void skip(ApiCall call) {
         if (call.reply() != null) {
-            skipped.add(call);
+            skipped.add(call, RepeatableRequests.purgesChunks(call) ? generationOf(call) : SkippedRequests.NO_BUCKET);
             if (isOurs(call)) {
                 wake(call.account().name());
             }
         }
+    }
+
+    private long generationOf(ApiCall call) {
+        String name = ApiSubjects.leaderOf(call.subject());
+        StreamAssignment stream =
+                name == null ? null : machine.state().stream(call.account().name(), name);
+        return stream == null ? SkippedRequests.NO_BUCKET : stream.generation();
     }
 
     /** Drops the request with this one's fingerprint. */
@@ -169,6 +179,15 @@ public final class RequestTakeover {
     private void ask(String account, Poll poll) {
         poll.timer = null;
         poll.pause = Math.min(2 * poll.pause, MAX_PAUSE_NANOS);
+        for (Entry entry : List.copyOf(skipped.of(account))) {
+            // A bucket that was restored since may hold those chunks again.
+            if (entry.bucket != SkippedRequests.NO_BUCKET
+                    && entry.bucket == generationOf(entry.call)
+                    && isOurs(entry.call)
+                    && skipped.remove(entry)) {
+                run(entry.call.heardAt(loop.steady()));
+            }
+        }
         List<Entry> ours = skipped.of(account).stream()
                 .filter(entry -> isOurs(entry.call))
                 .sorted(Comparator.comparingLong(entry -> entry.call.heard()))
@@ -212,7 +231,7 @@ public final class RequestTakeover {
         }
         RepeatableRequests repeatable = new RepeatableRequests(skipped.of(account));
         for (Entry entry : confirmed) {
-            if ((entry.purgesChunks || entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS)
+            if (entry.call.heard() >= lostAt.getAsLong() - UNANSWERED_NANOS
                     && repeatable.contains(entry.call)
                     && skipped.remove(entry)) {
                 run(entry.call.heardAt(loop.steady()));
@@ -227,9 +246,7 @@ public final class RequestTakeover {
 
     private void runOrRefuse(ApiCall call) {
         long now = loop.steady();
-        if (ApiSubjects.onlyReads(call.subject())
-                || RepeatableRequests.purgesChunks(call)
-                || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
+        if (ApiSubjects.onlyReads(call.subject()) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
             run(call.heardAt(now));
         } else if (call.account().client() != null) {
             Responder.error(call, ResponseTypes.of(call.subject()), JsError.CLUSTER_NOT_AVAIL.of());

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SkippedRequests {
     static final int MAX_ACCOUNT_BYTES = 1 << 20;
     static final int MAX_NODE_BYTES = 8 << 20;
+    static final long NO_BUCKET = -1;
 
     private static final int REQUEST_OVERHEAD_BYTES = 768;
     private static final int PATTERN_OVERHEAD_BYTES = 48;
@@ -28,17 +29,17 @@ final class SkippedRequests {
         final long fingerprint;
         private final long bytes;
 
-        /** Whether it is the purge of one upload's chunks, which does no harm however late it runs. */
-        final boolean purgesChunks;
+        /** The generation of the bucket if it is the purge of one upload's chunks, else {@link #NO_BUCKET}. */
+        final long bucket;
 
         /** Whether this node is asking the others about it, and may be about to run it. */
         boolean claimed;
 
-        private Entry(ApiCall call) {
+        private Entry(ApiCall call, long bucket) {
             this.call = call;
             this.fingerprint = fingerprint(call);
             this.bytes = bytes(call);
-            this.purgesChunks = RepeatableRequests.purgesChunks(call);
+            this.bucket = bucket;
         }
     }
 
@@ -51,8 +52,8 @@ final class SkippedRequests {
     private final LinkedHashSet<Entry> all = new LinkedHashSet<>();
     private long bytes;
 
-    void add(ApiCall call) {
-        Entry entry = new Entry(call);
+    void add(ApiCall call, long bucket) {
+        Entry entry = new Entry(call, bucket);
         remove(get(call.account().name(), entry.fingerprint));
         if (entry.bytes > MAX_ACCOUNT_BYTES) {
             return;
@@ -90,7 +91,7 @@ final class SkippedRequests {
     void removeHeardBefore(long steady, long ofPurges) {
         all.stream()
                 .takeWhile(entry -> entry.call.heard() < steady)
-                .filter(entry -> !entry.purgesChunks || entry.call.heard() < ofPurges)
+                .filter(entry -> entry.bucket == NO_BUCKET || entry.call.heard() < ofPurges)
                 .toList()
                 .forEach(this::remove);
     }
