@@ -53,7 +53,7 @@ export function GroupKeyFields({ value, onChange }: Props) {
             help={
               value.unscoped
                 ? 'Each JWT sets its own permissions, so whoever has the seed can read, write and delete all data in this account. Use it for a callout service that computes permissions.'
-                : 'Every user gets the permissions below. A subject such as users.{{tag(id)}}.> is filled in from the JWT’s tags. Add the preset “Get replies in a private inbox”, or users can read each other’s replies.'
+                : 'Every user gets the permissions below. A subject such as users.{{tag(id)}}.> is filled in from the JWT’s tags. The preset “Get replies in a private inbox” ties each user’s inbox to its id.'
             }
           />
         </>

@@ -58,6 +58,8 @@ class ManagementServicesTest {
             new Permissions.Rules(List.of("none.{{tag(absent)}}"), List.of()), Permissions.Rules.NONE, null);
     private static final Permissions REPLIER =
             new Permissions(Permissions.Rules.NONE, Permissions.Rules.NONE, new Permissions.Responses(1, 0));
+    private static final Permissions PRESET = new Permissions(
+            Permissions.Rules.NONE, new Permissions.Rules(List.of("_INBOX.>", "_INBOX.$OWN"), List.of()), null);
     private static final Permissions DEFAULTS =
             new Permissions(new Permissions.Rules(List.of(), List.of("users.>")), Permissions.Rules.NONE, null);
 
@@ -69,6 +71,8 @@ class ManagementServicesTest {
             LISTS,
             pair(KeyType.ACCOUNT),
             EMPTIED,
+            pair(KeyType.ACCOUNT),
+            PRESET,
             pair(KeyType.ACCOUNT),
             REPLIER,
             pair(KeyType.ACCOUNT),
@@ -263,11 +267,9 @@ class ManagementServicesTest {
                 .contains("allow_rule", "\"withheld\":[\"orders.secret.>\"]");
         assertThat(check(user, LISTS, "subscribe", "mixed.a", "spies").toString())
                 .contains("other_queue", "\"rule\":\"mixed.a only\"");
-        Permissions preset = new Permissions(
-                Permissions.Rules.NONE, new Permissions.Rules(List.of("_INBOX.>", "_INBOX.$OWN"), List.of()), null);
-        assertThat(check(user, preset, "subscribe", "_INBOX.*.*", null).toString())
+        assertThat(check(user, PRESET, "subscribe", "_INBOX.*.*", null).toString())
                 .contains("other_inboxes");
-        assertThat(check(user, preset, "subscribe", "_INBOX.a.*", null).toString())
+        assertThat(check(user, PRESET, "subscribe", "_INBOX.a.*", null).toString())
                 .contains("allow_rule");
         assertThat(check(user, EMPTIED, "publish", "a", null).toString()).contains("not_in_allow_list");
         assertThat(check(user, REPLIER, "publish", "a", null).toString()).contains("\"replies_allowed\":true");
