@@ -12,7 +12,7 @@ import java.util.Map;
  * @param listener null when no leaf node may connect
  * @param remotes the hubs that this node dials, without disabled ones
  * @param reconnect the pause between two attempts
- * @param isolate whether no link is told the interest of other leaf nodes
+ * @param isolate whether no link gets the interest or the messages of other leaf nodes
  * @param writeDeadline null for that of clients
  * @param retryWrites whether a link that misses the write deadline stays
  * @param defaultDomains by account: the domain that its JetStream requests go to; empty lets them cross links as they are

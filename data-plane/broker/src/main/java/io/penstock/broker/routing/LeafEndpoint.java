@@ -12,7 +12,7 @@ public interface LeafEndpoint extends Connection {
     /** Whether this side is the spoke: the link then serves this node alone, and nothing of it crosses routes. */
     boolean isSpoke();
 
-    /** Whether it is not told the interest of other leaf nodes. */
+    /** Whether it gets neither the interest nor the messages of other leaf nodes. */
     boolean isIsolated();
 
     /** The name of the server at the other end. */

@@ -29,6 +29,11 @@ final class LeafPlan {
         boolean isOriginOf(Envelope message) {
             return cluster != null && message.cameFrom(cluster);
         }
+
+        /** An isolated link gets nothing that came over another link, of this node or of another. */
+        boolean isIsolatedFrom(Envelope message) {
+            return !message.leafCluster().isEmpty() && endpoint.isIsolated() && !isOriginOf(message);
+        }
     }
 
     /**

@@ -71,6 +71,7 @@ final class LeafRouter {
                 && !link.endpoint().isClosed()
                 && (link.subject() == null || AuthorityRules.maySend(message, link.subject()))
                 && !(message.isRemote() && link.endpoint().isSpoke())
-                && !link.isOriginOf(message);
+                && !link.isOriginOf(message)
+                && !link.isIsolatedFrom(message);
     }
 }

@@ -69,6 +69,7 @@ public final class QueueRelay {
             if (link != null
                     && link.subject() == null
                     && link.endpoint().relaysQueues()
+                    && !link.isIsolatedFrom(message)
                     && !link.endpoint().isClosed()) {
                 message.choices().add(member.place(), group.name);
                 return;
