@@ -9,6 +9,7 @@ import io.penstock.admin.kubernetes.ZoneCommand;
 import io.penstock.admin.realm.RealmCommand;
 import io.penstock.admin.support.Commands;
 import io.penstock.admin.trust.TrustCommand;
+import io.penstock.protocol.tls.ValidAuthorities;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -31,6 +32,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        ValidAuthorities.install();
         CommandLine line = Commands.of(new Main());
         String version = Main.class.getPackage().getImplementationVersion();
         line.getCommandSpec().version(version);

@@ -1,5 +1,6 @@
 package io.penstock.broker.resolver;
 
+import io.penstock.protocol.tls.ValidAuthorities;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -22,6 +23,7 @@ final class UrlResolver implements AccountResolver {
     UrlResolver(URI base, Duration timeout) {
         this.base = base;
         this.timeout = timeout;
+        ValidAuthorities.install();
         this.client = HttpClient.newBuilder()
                 .connectTimeout(timeout)
                 .followRedirects(HttpClient.Redirect.NORMAL)

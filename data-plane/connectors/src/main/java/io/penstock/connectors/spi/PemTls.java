@@ -1,6 +1,7 @@
 package io.penstock.connectors.spi;
 
 import io.penstock.connectorapi.Cause;
+import io.penstock.protocol.tls.ValidAuthorities;
 import io.penstock.support.tls.ServerCheck;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.impl.KeyStoreHelper;
@@ -40,7 +41,7 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
     private static TrustManagerFactory readTrust(String ca) {
         try {
             KeyStore store = ca == null || ca.isBlank() ? null : KeyStoreHelper.loadCA(Stream.of(Buffer.buffer(ca)));
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            TrustManagerFactory factory = ValidAuthorities.factory();
             factory.init(store);
             return factory;
         } catch (Exception e) {

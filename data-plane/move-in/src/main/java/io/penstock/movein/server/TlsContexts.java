@@ -1,5 +1,6 @@
 package io.penstock.movein.server;
 
+import io.penstock.protocol.tls.ValidAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -60,7 +61,7 @@ final class TlsContexts {
                 authorities.setCertificateEntry("ca" + authorities.size(), certificate);
             }
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        TrustManagerFactory factory = ValidAuthorities.factory();
         factory.init(authorities);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }

@@ -1,6 +1,7 @@
 package io.penstock.server.archive;
 
 import io.penstock.awsrole.RoleKeys;
+import io.penstock.protocol.tls.ValidAuthorities;
 import io.penstock.server.config.ArchiveSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,6 +81,7 @@ final class S3Requests {
 
     /** @param timeout how long a request may make no progress */
     S3Requests(ArchiveSettings.Bucket bucket, Duration timeout) {
+        ValidAuthorities.install();
         this.bucket = bucket;
         this.timeoutMillis = (int) timeout.toMillis();
         this.role = bucket.role() == null ? null : new RoleKeys(bucket.role(), bucket.region());

@@ -1,5 +1,6 @@
 package io.penstock.support.tls;
 
+import io.penstock.protocol.tls.ValidAuthorities;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ import java.util.logging.Logger;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The trusted authorities: those of a PEM file as it is now, those of the JVM, or both. Thread-safe. */
+/** The trusted authorities: those of a PEM file as it is now, those of the JVM, or both, except expired ones. Thread-safe. */
 final class Authorities {
     /** The JDK's, because penstock-admin uses this class without Quarkus's libraries. */
     private static final Logger LOG = Logger.getLogger(Authorities.class.getName());
@@ -119,7 +120,7 @@ final class Authorities {
     }
 
     private static X509ExtendedTrustManager managerOf(KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        TrustManagerFactory factory = ValidAuthorities.factory();
         factory.init(store);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }

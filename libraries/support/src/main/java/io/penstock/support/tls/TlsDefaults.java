@@ -1,5 +1,6 @@
 package io.penstock.support.tls;
 
+import io.penstock.protocol.tls.ValidAuthorities;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
@@ -27,6 +28,8 @@ public final class TlsDefaults implements SmallRyeConfigBuilderCustomizer {
 
     @Override
     public void configBuilder(SmallRyeConfigBuilder builder) {
+        // This runs before the database's driver and the other libraries make their connections.
+        ValidAuthorities.install();
         builder.withInterceptors(new Fallback());
         SHARED_KEYS.forEach(builder::withMappingIgnore);
     }

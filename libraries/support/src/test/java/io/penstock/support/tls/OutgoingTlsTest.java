@@ -97,6 +97,20 @@ class OutgoingTlsTest {
         }
     }
 
+    @Test
+    void anExpiredAuthorityVouchesForNobody() throws Exception {
+        openssl("x509 -in a.pem -key a.key -days -1 -out NAME.pem", "expired");
+        openssl(
+                "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=NAME -CA a.pem -CAkey a.key"
+                        + " -addext subjectAltName=DNS:localhost -keyout NAME.key -out NAME.pem",
+                "signed");
+        openssl("pkcs12 -export -name own -in NAME.pem -inkey NAME.key -passout pass:p -out NAME.p12", "signed");
+        assertThat(connects(OutgoingTls.of(Optional.of(directory.resolve("a.pem"))), "localhost", "signed"))
+                .isTrue();
+        assertThat(connects(OutgoingTls.of(Optional.of(directory.resolve("expired.pem")), true), "localhost", "signed"))
+                .isFalse();
+    }
+
     private static void greet(ServerSocket listener, SSLContext context) {
         try (Socket plain = listener.accept()) {
             plain.getOutputStream().write("INFO {\"tls_required\":true}\r\n".getBytes(StandardCharsets.US_ASCII));
