@@ -35,6 +35,7 @@ var SSO = &engine.Kind{
 	Fetch:  fetchSSO,
 	Amend:  addClientSecret,
 	Change: changeSSO,
+	Warn:   warnOfSuspension,
 	Hidden: engine.Hidden{What: "The client or its secret", Field: "etag"},
 	Attrs: []kind.Attr{
 		id("that of the organisation"),
@@ -45,7 +46,7 @@ var SSO = &engine.Kind{
 			Doc: "Secret of the client, never kept in plan or state (Terraform 1.11). It is required, except after an import, and sent when `issuer`, `client_id` or its version changes"},
 		{Name: "client_secret_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write client_secret_wo again"},
 		{Name: "required_domain", Type: kind.String, Mode: kind.Follow, Restricts: true, Normalize: bareDomain,
-			Doc: "Admits only identities of this Google Workspace domain (the claim `hd`). A new one ends the provider's sessions"},
+			Doc: "Admits only identities of this Google Workspace domain (the claim `hd`). Google's issuer needs it. A new one ends the provider's sessions"},
 		computed("redirect_uri", kind.String, "Register it at the provider"),
 		computed("sign_in_url", kind.String, "Where members start to sign in through the provider"),
 		timeouts(),
@@ -92,6 +93,13 @@ func planSSO(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 	needed := step.State == nil || changes(step, "issuer") || changes(step, "client_id") || changes(step, "client_secret_wo_version")
 	if needed && step.Config["client_secret_wo"] == nil {
 		return errors.New("set client_secret_wo: a new issuer, client or version needs the secret")
+	}
+	return nil
+}
+
+func warnOfSuspension(sso api.Object) []string {
+	if reason := api.Text(sso, "suspended_reason"); reason != "" {
+		return []string{"Nobody can sign in through this provider: " + reason + "."}
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ const (
 )
 
 func (s *Server) seedSignIn() {
-	s.put(SSOPath, &record{schema: "Sso", version: 1, body: map[string]any{"configured": false, "issuer": nil, "client_id": nil, "required_domain": nil,
+	s.put(SSOPath, &record{schema: "Sso", version: 1, body: map[string]any{"configured": false, "issuer": nil, "client_id": nil, "required_domain": nil, "suspended_reason": nil,
 		"redirect_uri": "https://id.example.com/endpoint", "sign_in_url": "https://console.example.com/sso/" + OrganizationID, "etag": `"v1"`}})
 	s.put(SignInPolicyPath, &record{schema: "SignInPolicy", version: 1, body: map[string]any{"require_sso": false, "require_second_factor": false, "etag": `"v1"`}})
 }

@@ -17,6 +17,9 @@ export function Requirement({ me, org }: { me: Me; org: Membership }): ReactElem
         <>
           <p className="ink2">Its members sign in through its own provider. This ends your present session.</p>
           <SsoButton org={org.id} path={path} />
+          {me.sign_in.sso_organization_id === org.id ? (
+            <p className="small ink2">If you come back to this page, an owner has to repair the provider’s settings.</p>
+          ) : null}
           {org.role === 'owner' ? (
             <p className="small ink2">
               As an owner you can also use your password with a{' '}

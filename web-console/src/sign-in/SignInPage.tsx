@@ -17,6 +17,7 @@ import { PlainField } from '../ui/FormFields';
 import { PageHead, Section } from '../ui/Page';
 import { Loading } from '../ui/states';
 import { type SignInPolicy, type Sso, type SsoTest, useSignInPolicy, useSso } from './api';
+import { StateMark } from '../ui/StateMark';
 import { BUSY } from './parts';
 import { SsoTestResult } from './SsoTestResult';
 
@@ -112,6 +113,7 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
     return answer;
   };
   const reasons = call.error?.fieldReasons ?? {};
+  const google = form.issuer.includes('accounts.google.com');
   const set = (name: keyof typeof stored, text: string): void => {
     if (!readOnly) setEdit({ etag, form: { ...form, [name]: text } });
   };
@@ -137,6 +139,11 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   return (
     <Section title="Single sign-on" aside={sso.configured ? 'through your OpenID Connect provider' : 'no provider yet'}>
       <form className="stack" style={FORM_LOOK} noValidate onSubmit={(event) => void save(event)}>
+        {sso.suspended_reason ? (
+          <p role="alert">
+            <StateMark state="held">suspended</StateMark> Nobody can sign in through this provider: {sso.suspended_reason}.
+          </p>
+        ) : null}
         <p className="ink2">Register the redirect URI at your provider. Give the sign-in URL to your members.</p>
         <dl className="pairs" style={{ alignItems: 'center' }}>
           <dt>Redirect URI</dt>
@@ -195,10 +202,10 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
         <PlainField
           label="Required domain"
           mono
-          optional
+          optional={!google}
           help={
-            form.issuer.includes('accounts.google.com') && !form.required_domain
-              ? 'Enter your Workspace domain. Without it, members can link a private Google account and keep it after they leave.'
+            google
+              ? 'Your Workspace domain. Only its accounts can sign in.'
               : 'For Google Workspace: admits only accounts of this domain. Leave it empty for other providers.'
           }
           value={form.required_domain}

@@ -10,6 +10,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingIdentityBroker;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -307,6 +309,28 @@ class SignInTest extends ApiTest {
         policy(bySso, true, false);
         assertThat(putDomain(bySso, "other.com").code()).isEqualTo("has_dependents");
         assertThat(putDomain(bySso, "").body().path("required_domain").isNull()).isTrue();
+    }
+
+    @Test
+    void aStoredPublicIssuerSignsNobodyInUntilAnOwnerChangesIt() throws SQLException {
+        String google = "https://accounts.google.com";
+        assertThat(putSso(owner, google).text("invalid_parameters.0.field")).isEqualTo("required_domain");
+        putSso(owner, issuer("/a"));
+        ApiClient bySso = owner.anotherSession(tenant.org());
+        PostgresResource.force(
+                "update organization set sso_issuer = '" + google + "' where id = '" + tenant.org() + "'");
+        PostgresResource.force("insert into due_task select 'sso.check', id, id, '', 0, now() from organization"
+                + " where id = '" + tenant.org() + "'");
+
+        assertThat(bySso.get(org).code()).isEqualTo("sso_required");
+        assertThat(owner.get(org + "/sso").text("suspended_reason")).contains("Workspace domain");
+        assertThat(mailAbout(tenant.email(), "is suspended").getText()).contains("Workspace domain");
+
+        PostgresResource.force("update organization set sso_domain = 'acme.test' where id = '" + tenant.org() + "'");
+        assertThat(bySso.get(org).status()).isEqualTo(200);
+        Map<String, String> lift = Map.of("issuer", google, "client_id", "penstock", "required_domain", "");
+        assertThat(owner.call("PUT", org + "/sso", lift, Map.of()).text("invalid_parameters.0.field"))
+                .isEqualTo("required_domain");
     }
 
     @Test

@@ -40,7 +40,7 @@ class Discovery {
                 methods.valueStream().noneMatch(method -> "client_secret_post".equals(method.asText())));
     }
 
-    private static String base(String address) {
+    static String base(String address) {
         return address.replaceFirst("(/\\.well-known/openid-configuration)?/?$", "");
     }
 

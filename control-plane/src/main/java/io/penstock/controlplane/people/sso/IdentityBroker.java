@@ -5,7 +5,7 @@ public interface IdentityBroker {
     /**
      * Creates or changes the provider. Another issuer or a new domain removes the links to people.
      *
-     * @param secret null keeps the present one; 422 unless issuer and client stay the same
+     * @param secret null keeps the present one; 422 unless issuer, client, token endpoint and its method stay the same
      * @param domain what the claim {@code hd} must be; null admits every identity of the issuer
      */
     void put(String orgId, Provider provider, String clientId, String secret, String domain);

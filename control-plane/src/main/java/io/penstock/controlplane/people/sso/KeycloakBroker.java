@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.faulttolerance.Timeout;
 import org.jboss.logging.Logger;
@@ -55,6 +56,15 @@ public class KeycloakBroker implements IdentityBroker {
             }
             // Keycloak shows the secret masked, and keeps it when it gets the mask back.
             IdentityProviderRepresentation wanted = describe(orgId, provider, clientId, secret == null ? kept : secret);
+            // Keycloak refuses to send a kept secret to another address or in another way.
+            if (secret == null
+                    && Stream.of("tokenUrl", "clientAuthMethod")
+                            .anyMatch(name -> !setting(wanted, name).equals(setting(same.get(), name)))) {
+                throw ProblemException.invalid(
+                        "client_secret",
+                        "required",
+                        "the provider's token endpoint or its way to take the secret has changed; enter the secret again");
+            }
             if (domain != null) {
                 wanted.getConfig().put("filteredByClaim", "true");
                 wanted.getConfig().put("claimFilterName", "hd");

@@ -31,6 +31,15 @@ class SignInMails {
                 "Members can no longer sign in through " + issuer + "." + review(scope));
     }
 
+    void providerSuspended(Scope scope, String issuer, String reason) {
+        queue.toOwners(
+                scope,
+                "Penstock single sign-on is suspended",
+                "Members cannot sign in through " + issuer + ": " + reason
+                        + ".\n\nSign in with your password, and change the provider here:\n"
+                        + mails.link("/orgs/" + scope.orgId() + "/sign-in"));
+    }
+
     void requirementsChanged(Scope scope, SignInRules rules) {
         String text = "Single sign-on: %s\nSecond factor: %s\n\nSign in here:\n%s"
                 .formatted(

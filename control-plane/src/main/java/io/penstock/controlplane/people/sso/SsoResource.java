@@ -6,6 +6,7 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.PublicIssuers;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
@@ -70,6 +71,10 @@ public class SsoResource {
             @Nullable String issuer,
             @Nullable String clientId,
             @Nullable String requiredDomain,
+
+            @Nullable @Doc("Why nobody can sign in through the provider until it is changed; null while it works.")
+            String suspendedReason,
+
             @Doc("Register it at the provider.") String redirectUri,
 
             @Doc("Where members start to sign in through the provider.")
@@ -102,7 +107,7 @@ public class SsoResource {
             @Nullable
             @Doc(
                     value = "Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out,"
-                            + " it stays while the issuer does. An empty string lifts it.",
+                            + " it stays while the issuer does. An empty string lifts it. Google's issuer needs it.",
                     maxLength = 253)
             @Pattern(
                     regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}",
@@ -177,7 +182,8 @@ public class SsoResource {
     public RestResponse<Sso> put(
             @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<SsoPut> body) {
         SsoPut form = body.read();
-        tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
+        SignInSettings.Row present = tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
+        refusePublic(form.issuer(), domain(present, form.issuer(), form));
         Provider provider = discovery.read(form.issuer());
         // An outage or a refusal must not cost the organisation its present provider.
         broker.requireAccepted(org, provider);
@@ -195,11 +201,11 @@ public class SsoResource {
 
     private Begun begin(Scope scope, SignInSettings.Row row, Provider provider, SsoPut form) {
         boolean sameIssuer = provider.issuer().equals(row.issuer());
-        // A client that does not know the field must not lift the restriction.
-        String kept = sameIssuer ? row.domain() : null;
-        String domain = form.requiredDomain() == null ? kept : SsoPut.pasted(form.requiredDomain());
-        boolean endsSessions = !sameIssuer || (domain != null && !domain.equals(kept));
-        if (endsSessions) {
+        String domain = domain(row, provider.issuer(), form);
+        refusePublic(provider.issuer(), domain);
+        boolean endsSessions = !sameIssuer || (domain != null && !domain.equals(row.domain()));
+        // A suspended provider has no sessions to lose.
+        if (endsSessions && row.rules().ssoSince() != null) {
             refuseWhileRequired(row);
         }
         if (form.clientSecret() == null && !(sameIssuer && form.clientId().equals(row.clientId()))) {
@@ -213,6 +219,21 @@ public class SsoResource {
         }
         return new Begun(
                 settings.lease(scope), domain, endsSessions ? null : row.rules().ssoSince());
+    }
+
+    /** A client that does not know the field must not lift the restriction. */
+    private static String domain(SignInSettings.Row row, String issuer, SsoPut form) {
+        if (form.requiredDomain() != null) {
+            return SsoPut.pasted(form.requiredDomain());
+        }
+        boolean same = row.issuer() != null && Discovery.base(row.issuer()).equals(Discovery.base(issuer));
+        return same ? row.domain() : null;
+    }
+
+    private static void refusePublic(String issuer, String domain) {
+        PublicIssuers.refusal(issuer, domain).ifPresent(refusal -> {
+            throw ProblemException.invalid(refusal.field(), "public_issuer", refusal.reason());
+        });
     }
 
     private Sso finish(Scope scope, Begun begun, Provider provider, SsoPut form) {
@@ -308,6 +329,9 @@ public class SsoResource {
                 row.issuer(),
                 row.clientId(),
                 row.domain(),
+                PublicIssuers.refusal(row.issuer(), row.domain())
+                        .map(PublicIssuers.Refusal::reason)
+                        .orElse(null),
                 realmUrl + "broker/" + scope.orgId() + "/endpoint",
                 publicUrl.resolve("/sso/" + scope.orgId()).toString(),
                 Etags.ofVersion(row.ssoVersion()));

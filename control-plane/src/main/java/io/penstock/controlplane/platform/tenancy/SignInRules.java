@@ -13,11 +13,11 @@ import java.util.Optional;
  * Decides whether an organisation admits a session. A null {@link SignIn} stands for an API token or the service's own work, which
  * the rules do not concern. Pure.
  *
- * @param ssoSince when the present provider was set; null without one
+ * @param ssoSince when the present provider was set; null without one, and for one that {@link PublicIssuers} refuses
  */
 public record SignInRules(String orgId, Instant ssoSince, boolean requireSso, boolean requireSecondFactor) {
     /** The columns of {@code organization o} that {@link #of} reads. */
-    public static final String COLUMNS = "o.sso_since, o.require_sso, o.require_second_factor";
+    public static final String COLUMNS = "o.sso_since, o.sso_issuer, o.sso_domain, o.require_sso, o.require_second_factor";
 
     /** What a session lacks. */
     public enum Need {
@@ -30,9 +30,11 @@ public record SignInRules(String orgId, Instant ssoSince, boolean requireSso, bo
     }
 
     public static SignInRules of(String orgId, ResultSet row) throws SQLException {
+        boolean suspended = PublicIssuers.refusal(row.getString("sso_issuer"), row.getString("sso_domain"))
+                .isPresent();
         return new SignInRules(
                 orgId,
-                Sql.instant(row, "sso_since"),
+                suspended ? null : Sql.instant(row, "sso_since"),
                 row.getBoolean("require_sso"),
                 row.getBoolean("require_second_factor"));
     }
@@ -67,11 +69,14 @@ public record SignInRules(String orgId, Instant ssoSince, boolean requireSso, bo
         }
     }
 
-    private static ProblemException refusal(Need need) {
+    private ProblemException refusal(Need need) {
         return switch (need) {
             case SSO ->
                 ProblemException.of(
-                        ErrorCode.SSO_REQUIRED, "Sign out, then sign in through the organisation's present provider.");
+                        ErrorCode.SSO_REQUIRED,
+                        ssoSince == null
+                                ? "The organisation's single sign-on is off. An owner can set it up."
+                                : "Sign out, then sign in through the organisation's present provider.");
             case SECOND_FACTOR ->
                 ProblemException.of(
                         ErrorCode.SECOND_FACTOR_REQUIRED,

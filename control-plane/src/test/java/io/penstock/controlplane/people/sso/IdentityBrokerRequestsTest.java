@@ -10,6 +10,7 @@ import io.penstock.controlplane.testing.TestingKeycloak;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,18 @@ class IdentityBrokerRequestsTest {
         assertThat(keycloak.json("PUT " + OWN).at("/config/clientSecret").asText())
                 .isEqualTo("masked");
         assertThat(keycloak.json("PUT " + OWN).path("internalId").asText()).isEqualTo("internal");
+    }
+
+    @Test
+    void aChangedTokenEndpointOrMethodAsksForTheSecretBeforeAnythingChanges() {
+        stored(PROVIDER.issuer(), "");
+        for (Provider changed : List.of(
+                new Provider(PROVIDER.issuer(), PROVIDER.authorizationUrl(), "https://idp.test/v2", "", true),
+                new Provider(PROVIDER.issuer(), PROVIDER.authorizationUrl(), PROVIDER.tokenUrl(), "", false))) {
+            assertThat(refusal(() -> broker.put("org_1", changed, "client", null, "acme.test")))
+                    .isEqualTo("client_secret");
+        }
+        assertThat(keycloak.changes()).isEmpty();
     }
 
     @Test
@@ -141,6 +154,7 @@ class IdentityBrokerRequestsTest {
         keycloak.on(
                 "GET " + OWN,
                 "200 {'alias':'org_1','internalId':'internal','enabled':true,'config':{'issuer':'" + issuer
-                        + "','clientId':'client','clientSecret':'masked'" + more + "}}");
+                        + "','clientId':'client','clientSecret':'masked','tokenUrl':'https://idp.test/token',"
+                        + "'clientAuthMethod':'client_secret_basic'" + more + "}}");
     }
 }
