@@ -322,6 +322,10 @@ resource "penstock_stream_share" "s" {
 		`new stream: "hook"`, `"worker" of "JOBS"`)
 	f.await("the mirror notices", mirror("COPY", func(origin api.Object) bool { return origin["stall_reason"] == "origin_recreated" }))
 	f.await("the replaced mirror follows", mirror("FOLLOWER", func(origin api.Object) bool { return origin["state"] == "current" }))
+	shares, _ := client.Get(t.Context(), "/v1/accounts/"+account+"/stream-shares", nil)
+	if state := shares["data"].([]any)[0].(api.Object)["state"]; state != "accepted" {
+		t.Errorf("the share of the replaced stream is %v", state)
+	}
 	f.mustSay(replacing("plan"), "This mirror copies nothing")
 	f.mustSay(replacing(applyNow, "stream.COPY", "stream_share.s", "export.open"), `shared again: "FAR"`, `Imports: "taken" in "b"`)
 }

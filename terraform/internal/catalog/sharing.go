@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -88,7 +89,8 @@ var Share = &engine.Kind{
 var StreamShare = &engine.Kind{
 	Name: "stream_share",
 	Doc: "Lets one other account mirror or source a stream, and read nothing else. The exports and imports are made with it. " +
-		"Within the organisation it is accepted at once unless `auto_accept = false`. Destroying it stalls the mirrors, which keep their messages.",
+		"Within the organisation it is accepted at once unless `auto_accept = false`. Destroying it stalls the mirrors, which keep their messages. " +
+		"A share ends with its stream. An apply carries it over to the stream that has the name then, with the target's decision.",
 	Collection:   "/v1/accounts/{account}/stream-shares",
 	Item:         "/v1/stream-shares/{id}",
 	Parent:       Account,
@@ -100,7 +102,8 @@ var StreamShare = &engine.Kind{
 	Related:  []string{"stream"},
 	Shape:    shapeShare,
 	Validate: validateShare,
-	Plan:     onlyOneWhenNew("target_account", "target_public_key"),
+	Plan:     planStreamShare,
+	Change:   carryOver,
 	Attrs: append(append([]kind.Attr{
 		id("`sshr_…`"),
 		account(kind.Replaced, "share"),
@@ -109,9 +112,42 @@ var StreamShare = &engine.Kind{
 			{Name: "api", Type: kind.String, Mode: kind.Computed, Doc: "Prefix of the requests"},
 			{Name: "deliver", Type: kind.String, Mode: kind.Computed, Doc: "Prefix of the deliveries"},
 		}},
-		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined` or `expired`"},
+		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined`, `expired`, or `ended` once its stream is deleted for good"},
 		timeouts(),
 	}, shareTarget()...), stamps()...),
+}
+
+// planStreamShare plans an update for a share whose stream is gone, or goes in this run.
+func planStreamShare(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	if step.State == nil {
+		return onlyOneWhenNew("target_account", "target_public_key")(ctx, env, step)
+	}
+	account, stream := step.State["account"], textOf(step.State, "stream")
+	anew := func(k *engine.Kind, prefix string) bool {
+		name, is := strings.CutPrefix(stream, prefix)
+		return is && env.MakesAnew(k.Key(kind.Values{"account": account, "name": name}))
+	}
+	ends := step.State["state"] == "ended" || anew(Stream, "") || anew(KvBucket, "KV_") || anew(ObjectBucket, "OBJ_")
+	if !ends || step.State["state"] == "expired" || changes(step, "stream") {
+		return nil
+	}
+	for _, a := range step.Kind.Attrs {
+		if a.Volatile {
+			step.Plan[a.Name] = kind.Unknown
+		}
+	}
+	step.Warnings = append(step.Warnings, fmt.Sprintf("The share %v ends with the earlier stream %q. This plan carries it over, so its target can read the new one.", step.State["id"], stream))
+	return nil
+}
+
+// carryOver is the only change that the API has for a stream share.
+func carryOver(ctx context.Context, env *engine.Env, k *engine.Kind, state, _ kind.Values, _ api.Object, _ string) (*api.Answer, error) {
+	present, err := k.Load(ctx, env, state)
+	if err != nil || present.Body["state"] != "ended" {
+		return present, err
+	}
+	path := "/v1/stream-shares/" + textOf(state, "id") + "/actions/carry-over"
+	return env.Client.Do(ctx, api.Call{Method: http.MethodPost, Path: path, Key: engine.RandomKey()})
 }
 
 // shareTarget says who gets a share, and for how long.

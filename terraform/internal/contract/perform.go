@@ -279,6 +279,11 @@ func (s *Server) delete(x *exchange) (int, map[string]any) {
 		return 204, nil
 	}
 	s.drop(x.path)
+	for _, share := range s.objects {
+		if share.schema == "StreamShare" && found.schema == "Stream" && share.body["stream"] == found.body["name"] {
+			share.body["state"] = "ended"
+		}
+	}
 	if x.op.answers["202"] != "" {
 		operation := s.doc.SynthObject(s.doc.Schema("Operation"))
 		operation["state"], operation["id"] = "running", NewID("op")
@@ -310,6 +315,11 @@ func (s *Server) special(x *exchange) (int, map[string]any, bool) {
 		return status, body, true
 	case x.op.template == "/v1/tokens/{token}/actions/rotate":
 		return s.rotateToken(x)
+	case strings.HasSuffix(x.op.template, "/actions/carry-over"):
+		found := s.objects[strings.TrimSuffix(x.path, "/actions/carry-over")]
+		found.body["state"] = "accepted"
+		s.bump(found)
+		return 200, found.body, true
 	case strings.HasSuffix(x.op.template, "/actions/purge"):
 		return 200, map[string]any{"purged": "3"}, true
 	case strings.HasSuffix(x.op.template, "/actions/pause"), strings.HasSuffix(x.op.template, "/actions/resume"):

@@ -73,6 +73,11 @@ func (e *Env) fateOf(key any) fate {
 	return found
 }
 
+// MakesAnew tells whether this plan creates or replaces the object with that Key. Only an object that was planned earlier counts.
+func (e *Env) MakesAnew(key string) bool {
+	return e.fateOf(key) != kept
+}
+
 // Key is unique among all kinds. For an object with an id of the API, it is that id.
 func (k *Kind) Key(values kind.Values) string {
 	if k.ByName {

@@ -5625,6 +5625,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stream-shares/{stream_share}/actions/carry-over": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Carry a share over to the stream that has its stream's name now
+         * @description Needs `messages:read` too. The target's decision and the expiry stay.
+         */
+        post: operations["carryOverStreamShare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/tokens/{token}": {
         parameters: {
             query?: never;
@@ -12140,6 +12160,8 @@ export interface components {
             issuer: string | null;
             client_id: string | null;
             required_domain: string | null;
+            /** @description Why nobody can sign in through the provider until it is changed; null while it works. */
+            suspended_reason: string | null;
             /** @description Register it at the provider. */
             redirect_uri: string;
             /** @description Where members start to sign in through the provider. */
@@ -12158,7 +12180,7 @@ export interface components {
             client_id: string;
             /** @description Never shown. May be left out while issuer and client id stay the same. */
             client_secret?: string | null;
-            /** @description Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out, it stays while the issuer does. An empty string lifts it. */
+            /** @description Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out, it stays while the issuer does. An empty string lifts it. Google's issuer needs it. */
             required_domain?: string | null;
         };
         SsoTest: {
@@ -12628,8 +12650,11 @@ export interface components {
             /** @description The owner's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. */
             exporter_name: string;
             stream: components["schemas"]["StreamName"];
-            /** @enum {string} */
-            state: "offered" | "accepted" | "declined" | "expired";
+            /**
+             * @description `ended` once the stream is deleted for good.
+             * @enum {string}
+             */
+            state: "offered" | "accepted" | "declined" | "expired" | "ended";
             /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
             external: components["schemas"]["ExternalStream"];
             /** Format: date-time */
@@ -12762,7 +12787,7 @@ export interface components {
             /** @description Fields that keep their values when an application declares the stream again. A request without this list adds the fields that it sets. Send a shorter list to release fields. */
             managed_fields?: string[] | null;
         };
-        /** @description Lets one other account mirror or source one stream. */
+        /** @description Lets one other account mirror or source one stream, and no later one of its name. */
         StreamShare: {
             /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
@@ -12779,8 +12804,11 @@ export interface components {
             target_account_id: string | null;
             /** @description A public account nkey (A…). */
             target_public_key: string;
-            /** @enum {string} */
-            state: "offered" | "accepted" | "declined" | "expired";
+            /**
+             * @description `ended` once the stream is deleted for good.
+             * @enum {string}
+             */
+            state: "offered" | "accepted" | "declined" | "expired" | "ended";
             /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
             external: components["schemas"]["ExternalStream"];
             /**
@@ -26502,6 +26530,39 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    carryOverStreamShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamShare"] | components["schemas"]["DryRun"];
+                };
             };
             default: components["responses"]["Problem"];
         };

@@ -24,7 +24,7 @@ const ACTIONS: Record<string, readonly string[]> = {
   People: ['member.updated', 'member.removed', 'invitation.created', 'role.given'],
   'Sign-in': ['sso.updated', 'sso.removed', 'sign_in_policy.updated'],
   Tokens: ['service_account.created', 'token.created', 'token.rotated', 'token.revoked'],
-  Account: ['account.created', 'account.updated', 'account.deleted', 'account.mirror_started', 'account.mirror_ended', 'account.switch_started', 'account.switch_ended', 'account.return_started', 'account.return_ended', 'account.mirroring_stopped', 'export.created', 'import.created', 'stream_share.created', 'stream_share.revoked'],
+  Account: ['account.created', 'account.updated', 'account.deleted', 'account.mirror_started', 'account.mirror_ended', 'account.switch_started', 'account.switch_ended', 'account.return_started', 'account.return_ended', 'account.mirroring_stopped', 'export.created', 'import.created', 'stream_share.created', 'stream_share.ended', 'stream_share.carried_over', 'stream_share.revoked'],
   Billing: ['subscription.changed', 'budget.created', 'budget.updated', 'budget.lifted', 'billing_profile.updated', 'organization.standing_changed'],
 };
 

@@ -51,6 +51,16 @@ export function useShareStream(account: string) {
   });
 }
 
+export function useCarryOverStreamShare() {
+  return useWrite({
+    changes: CHANGES,
+    send: (share: StreamShare, header) =>
+      api.POST('/v1/stream-shares/{stream_share}/actions/carry-over', {
+        params: { path: { stream_share: share.id }, header },
+      }),
+  });
+}
+
 export function useRevokeStreamShare() {
   return useWrite({
     changes: CHANGES,

@@ -20,6 +20,7 @@ const STATE: Record<StreamOffer['state'], [State, string]> = {
   accepted: ['steady', 'accepted'],
   declined: ['held', 'declined'],
   expired: ['held', 'ended'],
+  ended: ['held', 'stream deleted'],
 };
 
 interface Asked {
@@ -90,7 +91,7 @@ function Row({ offer, onAsk }: { offer: StreamOffer; onAsk: (asked: Asked) => vo
       <Table.Td className="num ink2 from-desk">{offer.expires_at ? <Ago time={offer.expires_at} /> : 'never'}</Table.Td>
       <Table.Td className="num">
         <span className="line row-actions">
-          {offer.state === 'expired' ? null : (
+          {offer.state === 'expired' || offer.state === 'ended' ? null : (
             <Button
               size="compact"
               look={offer.state === 'offered' ? 'primary' : 'plain'}

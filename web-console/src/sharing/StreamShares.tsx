@@ -1,7 +1,7 @@
 import { Table } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import { useState } from 'react';
-import { useRevokeStreamShare, useStreamShares } from '../origins/api';
+import { type ReactElement, useState } from 'react';
+import { useCarryOverStreamShare, useRevokeStreamShare, useStreamShares } from '../origins/api';
 import { useTree } from '../api/queries';
 import type { StreamShare } from '../api/types';
 import { useDenied } from '../frame/permissions';
@@ -10,6 +10,7 @@ import { Ago } from '../ui/Ago';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
+import { FormDialog } from '../ui/FormDialog';
 import { Listing } from '../ui/Listing';
 import { ShortKey } from '../ui/ShortKey';
 import { type State, StateMark } from '../ui/StateMark';
@@ -20,6 +21,7 @@ const STATE: Record<StreamShare['state'], [State, string]> = {
   accepted: ['steady', 'accepted'],
   declined: ['held', 'declined'],
   expired: ['held', 'ended'],
+  ended: ['held', 'stream deleted'],
 };
 
 /** The accounts that may mirror one stream, or any stream of the account. */
@@ -28,6 +30,7 @@ export function StreamShares({ account, stream, empty }: { account: string; stre
   const tree = useTree().data;
   const revoke = useRevokeStreamShare();
   const [revoking, setRevoking] = useState<StreamShare | null>(null);
+  const [carrying, setCarrying] = useState<StreamShare | null>(null);
   const nameOf = (share: StreamShare) => accountName(share.target_account_id, share.target_public_key, tree);
   return (
     <>
@@ -47,12 +50,19 @@ export function StreamShares({ account, stream, empty }: { account: string; stre
             </Table.Thead>
             <Table.Tbody>
               {rows.map((share) => (
-                <Row key={share.id} share={share} target={nameOf(share)} onRevoke={() => setRevoking(share)} />
+                <Row
+                  key={share.id}
+                  share={share}
+                  target={nameOf(share)}
+                  onRevoke={() => setRevoking(share)}
+                  onCarryOver={() => setCarrying(share)}
+                />
               ))}
             </Table.Tbody>
           </Table>
         )}
       </Listing>
+      {carrying ? <CarryOver share={carrying} target={nameOf(carrying)} onClose={() => setCarrying(null)} /> : null}
       {revoking ? (
         <DangerDialog
           opened
@@ -72,7 +82,35 @@ export function StreamShares({ account, stream, empty }: { account: string; stre
   );
 }
 
-function Row({ share, target, onRevoke }: { share: StreamShare; target: string; onRevoke: () => void }) {
+interface ShareProps {
+  share: StreamShare;
+  target: string;
+}
+
+function CarryOver({ share, target, onClose }: ShareProps & { onClose: () => void }): ReactElement {
+  const carryOver = useCarryOverStreamShare();
+  const onSuccess = (): void => {
+    noteDone(`Share of ${share.stream} carried over.`);
+    onClose();
+  };
+  return (
+    <FormDialog
+      opened
+      onClose={onClose}
+      title={`Share the new ${share.stream}`}
+      act="Carry share over"
+      call={carryOver.call}
+      onSubmit={() => carryOver.mutate(share, { onSuccess })}
+    >
+      <p>
+        This share ended when its stream was deleted. Carrying it over lets {target} read every message of the stream
+        that has this name now.
+      </p>
+    </FormDialog>
+  );
+}
+
+function Row({ share, target, onRevoke, onCarryOver }: ShareProps & Record<'onRevoke' | 'onCarryOver', () => void>) {
   const no = useDenied('sharing:write');
   const [state, word] = STATE[share.state];
   const what = `share of ${share.stream} with ${target}`;
@@ -98,7 +136,13 @@ function Row({ share, target, onRevoke }: { share: StreamShare; target: string; 
       <Table.Td className="num ink2 from-desk">{share.expires_at ? <Ago time={share.expires_at} /> : 'never'}</Table.Td>
       <Table.Td className="num">
         <span className="line row-actions">
-          <CopyTerraform kind="stream_share" object={share} what={what} size="compact" />
+          {share.state === 'ended' ? (
+            <Button size="compact" aria-label={`Carry over ${what}`} blocked={no} onClick={onCarryOver}>
+              Carry over
+            </Button>
+          ) : (
+            <CopyTerraform kind="stream_share" object={share} what={what} size="compact" />
+          )}
           <Button size="compact" look="danger" aria-label={`Revoke ${what}`} blocked={no} onClick={onRevoke}>
             Revoke
           </Button>

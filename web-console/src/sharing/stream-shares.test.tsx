@@ -85,6 +85,26 @@ it('revokes a share whatever its version, and declines and accepts an offered bu
   await expectSent(api, `${actions}/accept`, { mirror: { name: 'rates' } });
 });
 
+it('carries an ended share over to the new stream', async () => {
+  const state = withOther();
+  state.streamShares.push({
+    ...SHARE,
+    stream: 'ORDERS',
+    state: 'ended',
+    target_account_id: OTHER,
+    target_public_key: ACCOUNT_KEY,
+    expires_in: null,
+    decided_at: null,
+  });
+  const { api } = renderOrders('/sharing?tab=streams', {}, state);
+  api.answer('POST', /carry-over$/);
+  await see('stream deleted');
+  await press('Carry over share of ORDERS with analytics');
+  await submit('Carry share over');
+  await expectSent(api, `POST /v1/stream-shares/${SHARE.id}/actions/carry-over`);
+  await see('Share of ORDERS carried over.');
+});
+
 it('revokes the share of an export, and deletes the export', async () => {
   const state = withOther();
   state.access = freightAccess(Date.now(), state.person);

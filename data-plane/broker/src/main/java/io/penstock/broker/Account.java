@@ -11,7 +11,7 @@ import io.penstock.broker.ratelimit.AccountRateLimiter;
 import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
-import java.util.List;
+import java.util.Map;
 
 /**
  * A tenant: it owns its interest graph, its connections and its limits. Nothing that is published in one account can
@@ -34,8 +34,8 @@ public interface Account {
     /** New limits; the newest connections over the limit are closed, changed payload limits are announced. */
     void updateLimits(AccountLimits limits);
 
-    /** Notes the subjects that the account exports, in wire bytes. */
-    void updateExportedSubjects(List<String> subjects);
+    /** Notes the subjects that the account exports, in wire bytes, each with its export's description. */
+    void updateExportedSubjects(Map<String, String> subjects);
 
     /** Puts a restriction into force for the tenant's connections, or lifts it. */
     void restrict(Restriction restriction);

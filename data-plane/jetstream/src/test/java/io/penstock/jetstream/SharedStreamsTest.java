@@ -8,15 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
+import io.penstock.protocol.text.StreamBirth;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another account reads a stream through a share, and can do nothing else with it. */
 class SharedStreamsTest {
     private static final String DELIVER = "'deliver_subject':'$SHARE.sh.DELIVER.x'";
+
+    private static final String EXPORT = "$JS.API.CONSUMER.SHARED.S.sh.>";
 
     private final TestingSimNode node = new TestingSimNode().start();
 
@@ -24,6 +28,10 @@ class SharedStreamsTest {
     void share() {
         node.create("S", "'subjects':['s.*']");
         List.of("s.a", "s.b", "s.a", "s.a").forEach(subject -> node.publish(subject, subject));
+        node.client.exported.put(
+                EXPORT,
+                StreamBirth.description(Long.toString(node.stream("S").machine().created())));
+        node.client.exported.put("$JS.API.CONSUMER.SHARED.S.other.>", "");
     }
 
     private JsonNode ask(String request, String config) {
@@ -94,14 +102,37 @@ class SharedStreamsTest {
     @Test
     void needsLimitsRetentionForAsLongAsTheStreamIsShared() {
         String interest = "'subjects':['s.*'],'retention':'interest'";
-        node.client.exported = "$JS.API.CONSUMER.SHARED.S.";
         assertThat(node.update("S", interest).at("/error/description").asText()).contains("revoke its shares");
         assertThat(error(node.update("S", "'subjects':['s.*'],'max_msgs':9"))).isZero();
 
-        node.client.exported = "$JS.API.CONSUMER.SHARED.T.";
+        node.client.exported.clear();
+        node.client.exported.put(EXPORT, StreamBirth.description("1"));
+        node.client.exported.put("$JS.API.CONSUMER.SHARED.T.sh.>", "");
         assertThat(error(node.update("S", interest))).isZero();
+        node.client.exported.put(EXPORT, "");
         assertThat(ask("sh.CREATE.S", DELIVER).at("/error/description").asText())
                 .contains("needs limits retention");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"note", StreamBirth.KEY, StreamBirth.LINE_KEY})
+    void aLaterStreamOfTheNameIsNotSharedWhateverItsMetadataSays(String key) {
+        String settings = "'subjects':['s.*'],'metadata':{'" + key + "':'"
+                + node.stream("S").machine().created() + "'}";
+        assertThat(error(node.api("STREAM.DELETE.S", ""))).isZero();
+        node.loop.advance(SECOND);
+        node.create("S", settings);
+        assertThat(error(ask("sh.CREATE.S", DELIVER))).isEqualTo(10059);
+
+        assertThat(error(node.update("S", settings + ",'max_msgs':9"))).isZero();
+        assertThat(error(ask("sh.CREATE.S", DELIVER))).isEqualTo(10059);
+        assertThat(consumers()).isZero();
+    }
+
+    @Test
+    void refusesARequestThatArrivesAfterItsShareIsRevoked() {
+        node.client.exported.remove(EXPORT);
+        assertThat(error(ask("sh.CREATE.S", DELIVER))).isEqualTo(10059);
     }
 
     @Test

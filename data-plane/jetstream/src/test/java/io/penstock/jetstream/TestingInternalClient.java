@@ -12,7 +12,9 @@ import io.penstock.broker.internal.StreamTrace;
 import io.penstock.protocol.Subjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Routing of one account inside the test's own thread. */
@@ -49,7 +51,7 @@ final class TestingInternalClient implements InternalClient {
     StreamSubjects taker;
 
     /** The prefix of the account's only export, or null. */
-    String exported;
+    final Map<String, String> exported = new HashMap<>();
 
     /** Bytes a second, without a burst; -1 for no limit. */
     long egressRate = -1;
@@ -87,8 +89,11 @@ final class TestingInternalClient implements InternalClient {
     }
 
     @Override
-    public boolean exportsBelow(String prefix) {
-        return prefix.equals(exported);
+    public List<String> exportsBelow(String prefix) {
+        return exported.keySet().stream()
+                .filter(subject -> subject.startsWith(prefix))
+                .map(exported::get)
+                .toList();
     }
 
     @Override

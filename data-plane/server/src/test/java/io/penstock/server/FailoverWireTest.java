@@ -21,11 +21,16 @@ import io.penstock.claims.Export;
 import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.ShareKind;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.text.StreamBirth;
 import io.penstock.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +55,7 @@ class FailoverWireTest {
     private TestingClient west;
     private TestingClient application;
     private int published;
+    private String birth;
 
     private record Backup(TestingClient region, ObjectNode request, byte[] archive) {
         String name() {
@@ -157,6 +163,7 @@ class FailoverWireTest {
         TestingClient guest = connect(westNode, "guest");
         TestingSites.settle(atEdge.nats(), application.nats());
         application.stream("S", "'subjects':['s']");
+        birth = birthOf(application, "S");
         application.consumer("S", "c", "'max_deliver':5");
         east.stream("M", mirrorOf("S"));
         east.stream("SECOND", mirrorOf("S"));
@@ -167,6 +174,7 @@ class FailoverWireTest {
 
         east.require("STREAM.PROMOTE.M", "");
         application.await("STREAM.INFO.S", "/cluster/name", "east");
+        assertThat(birthOf(east, "M")).isEqualTo(birth);
         publishAndWork(atEdge);
         List.of(guest, atEdge).forEach(client -> client.awaitMessages("COPY", 2));
 
@@ -207,6 +215,7 @@ class FailoverWireTest {
         restoreAll(backUp(west, "S"), backUp(east, "M"));
         west.awaitMessages("S", published);
         west.require("STREAM.PROMOTE.S", "");
+        assertThat(birthOf(west, "S")).isEqualTo(birth);
         restoreAll(backUp(west, "S"), backUp(east, "M"));
         east.await("STREAM.INFO.M", "/superseded_by/stream", "S");
     }
@@ -298,6 +307,18 @@ class FailoverWireTest {
         // A list waits until this region has read the other's streams.
         application.require("STREAM.NAMES", "");
         publishAndWork(application);
+        assertThat(birthOf(application, "S")).isEqualTo(birth);
+    }
+
+    /** What a share knows the stream by. */
+    private static String birthOf(TestingClient client, String stream) throws Exception {
+        JsonNode info = client.require("STREAM.INFO." + stream, "");
+        Map<String, String> metadata = new HashMap<>();
+        info.at("/config/metadata")
+                .properties()
+                .forEach(note -> metadata.put(note.getKey(), note.getValue().asText()));
+        return StreamBirth.of(
+                metadata, GoTime.nanos(Instant.parse(info.get("created").asText())));
     }
 
     private static Backup backUp(TestingClient region, String name) throws Exception {
@@ -311,6 +332,8 @@ class FailoverWireTest {
             archive.writeBytes(chunk.getData());
             region.nats().publish(chunk.getReplyTo(), new byte[0]);
         }
+        // As penstock-admin does.
+        answer.withObjectProperty("config").withObjectProperty("metadata").put(StreamBirth.KEY, birthOf(region, name));
         return new Backup(region, ((ObjectNode) answer).retain("config", "state"), archive.toByteArray());
     }
 

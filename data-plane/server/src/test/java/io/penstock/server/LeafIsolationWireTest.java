@@ -57,7 +57,8 @@ class LeafIsolationWireTest {
     }
 
     private String remote(int hub, String user, String flags) {
-        return "{url: \"nats://%s:p@127.0.0.1:%d\", first_info_timeout: 10s, %s}".formatted(user, ports.get(hub), flags);
+        return "{url: \"nats://%s:p@127.0.0.1:%d\", first_info_timeout: 10s, %s}"
+                .formatted(user, ports.get(hub), flags);
     }
 
     private Connection site(TestingProgram program, String name, String remotes) throws Exception {

@@ -2,6 +2,7 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.web.Names;
+import io.penstock.protocol.text.StreamBirth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,8 @@ public final class FailoverMetadata {
             SUCCESSOR,
             "penstock.copied_redrives",
             "penstock.copied_epochs",
-            "penstock.line",
+            StreamBirth.LINE_KEY,
+            StreamBirth.KEY,
             "penstock.origin_settings",
             ORIGIN_PROMOTION,
             "penstock.demoted",

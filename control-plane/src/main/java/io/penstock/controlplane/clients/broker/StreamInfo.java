@@ -2,10 +2,14 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.text.StreamBirth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The broker's info on a stream. The tree keeps the fields that have no accessor. */
 public record StreamInfo(JsonNode json) {
@@ -22,6 +26,25 @@ public record StreamInfo(JsonNode json) {
 
     public JsonNode created() {
         return json.path("created");
+    }
+
+    /** Tells this stream from others that have had its name. */
+    public String birth() {
+        return StreamBirth.of(notes(), createdNanos());
+    }
+
+    public boolean hasBirth(String birth) {
+        return StreamBirth.matches(birth, notes(), createdNanos());
+    }
+
+    private long createdNanos() {
+        return created().isTextual() ? GoTime.nanos(Instant.parse(created().asText())) : 0;
+    }
+
+    private Map<String, String> notes() {
+        return metadata().properties().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, note -> note.getValue().asText()));
     }
 
     public JsonNode config() {

@@ -47,7 +47,8 @@ public final class PublicIssuers {
         if (issuer == null) {
             return Optional.empty();
         }
-        String address = issuer.toLowerCase(Locale.ROOT).replaceFirst("^(?:https?://)?(?:www\\.)?([^/:]*?)\\.?(?::[0-9]+)?(?=/|$)", "$1");
+        String address = issuer.toLowerCase(Locale.ROOT)
+                .replaceFirst("^(?:https?://)?(?:www\\.)?([^/:]*?)\\.?(?::[0-9]+)?(?=/|$)", "$1");
         String host = address.split("/", -1)[0];
         if (host.equals(GOOGLE) && (domain == null || PRIVATE_GOOGLE_DOMAINS.contains(domain))) {
             return Optional.of(new Refusal(

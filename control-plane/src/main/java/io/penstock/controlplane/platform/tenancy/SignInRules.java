@@ -17,7 +17,8 @@ import java.util.Optional;
  */
 public record SignInRules(String orgId, Instant ssoSince, boolean requireSso, boolean requireSecondFactor) {
     /** The columns of {@code organization o} that {@link #of} reads. */
-    public static final String COLUMNS = "o.sso_since, o.sso_issuer, o.sso_domain, o.require_sso, o.require_second_factor";
+    public static final String COLUMNS =
+            "o.sso_since, o.sso_issuer, o.sso_domain, o.require_sso, o.require_second_factor";
 
     /** What a session lacks. */
     public enum Need {

@@ -70,7 +70,9 @@ public class StreamOfferResource {
 
             @Doc(schema = "StreamName") String stream,
 
-            @Doc(values = {"offered", "accepted", "declined", "expired"})
+            @Doc(
+                    value = "`ended` once the stream is deleted for good.",
+                    values = {"offered", "accepted", "declined", "expired", "ended"})
             String state,
 
             @Doc("For `mirror.external` or `sources[].external` in the importing account. The same for "

@@ -61,6 +61,10 @@ class StreamOffers {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "The offer has expired. Ask the stream's owner for a new one.");
         }
+        if (accept && row.streamGone) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "The stream was deleted. Ask its owner to share the present one.");
+        }
         String state = accept ? "accepted" : "declined";
         if (state.equals(row.state)) {
             return Outcome.changed(before, before);

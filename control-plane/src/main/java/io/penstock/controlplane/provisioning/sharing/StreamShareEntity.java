@@ -17,6 +17,14 @@ public class StreamShareEntity extends TenantEntity {
     @Column(updatable = false)
     public String stream;
 
+    /** The birth of the shared stream. Null until {@link ShareBinding} has seen a share that 0.6.0 made. */
+    @Column(updatable = false)
+    public String streamBirth;
+
+    /** Whether the stream was gone at the last look. The broker does not rely on it. */
+    @Column(updatable = false)
+    public boolean streamGone;
+
     @Column(updatable = false)
     public String targetPublicKey;
 
@@ -64,6 +72,9 @@ public class StreamShareEntity extends TenantEntity {
     }
 
     String shownState(Instant now) {
-        return isExpired(now) ? "expired" : state;
+        if (isExpired(now)) {
+            return "expired";
+        }
+        return streamGone ? "ended" : state;
     }
 }

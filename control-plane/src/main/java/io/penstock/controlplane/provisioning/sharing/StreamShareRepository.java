@@ -1,11 +1,14 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.LockModeType;
 import java.util.List;
+import java.util.Objects;
 
 /** Stream shares: those of the own accounts, and through {@link #offered} those made to them. */
 @ApplicationScoped
@@ -24,6 +27,27 @@ public class StreamShareRepository extends TenantRepository<StreamShareEntity> {
                         window.after() == null ? "" : window.after())
                 .page(0, window.size() + 1)
                 .list();
+    }
+
+    /** Does nothing if the share was bound otherwise since {@code seen} was read. Returns whether it has changed the row. */
+    boolean bind(StreamShareEntity seen, String birth, boolean gone) {
+        return getEntityManager()
+                        .createNativeQuery("update stream_share set stream_birth = nullif(?1, ''), stream_gone = ?2"
+                                + " where id = ?3 and coalesce(stream_birth, '') = ?4 and stream_gone = ?5")
+                        .setParameter(1, Objects.toString(birth, ""))
+                        .setParameter(2, gone)
+                        .setParameter(3, seen.id)
+                        .setParameter(4, Objects.toString(seen.streamBirth, ""))
+                        .setParameter(5, seen.streamGone)
+                        .executeUpdate()
+                > 0;
+    }
+
+    /** Waits for a change that is under way. */
+    StreamShareEntity locked(Scope scope, String id) {
+        StreamShareEntity row = get(scope, id);
+        getEntityManager().refresh(row, LockModeType.PESSIMISTIC_WRITE);
+        return row;
     }
 
     private static String keyOf(AccountEntity account) {

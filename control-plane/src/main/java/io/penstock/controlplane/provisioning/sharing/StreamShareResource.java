@@ -2,12 +2,14 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
@@ -33,6 +35,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Stream shares, seen from the stream's account. */
@@ -79,7 +82,7 @@ public class StreamShareResource {
     public record ExternalStream(@Doc(required = true) String api, String deliver) {}
 
     /** A stream share as its owner sees it. */
-    @Schema(description = "Lets one other account mirror or source one stream.")
+    @Schema(description = "Lets one other account mirror or source one stream, and no later one of its name.")
     public record StreamShare(
             @Doc(id = "sshr") String id,
             @Doc(value = "The owner.", id = "acct") String accountId,
@@ -91,7 +94,9 @@ public class StreamShareResource {
             @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String targetPublicKey,
 
-            @Doc(values = {"offered", "accepted", "declined", "expired"})
+            @Doc(
+                    value = "`ended` once the stream is deleted for good.",
+                    values = {"offered", "accepted", "declined", "expired", "ended"})
             String state,
 
             @Doc("For `mirror.external` or `sources[].external` in the importing account. The same for "
@@ -193,6 +198,27 @@ public class StreamShareResource {
     public RestResponse<StreamShare> get(@PathParam("stream_share") String id) {
         StreamShare share = caller.onResource(id, scope -> shares.view(repository.get(scope, id)));
         return Etags.ok(share);
+    }
+
+    @POST
+    @Requires(Permission.SHARING_WRITE)
+    @Path("/stream-shares/{stream_share}/actions/carry-over")
+    @Consumes("application/json")
+    @Endpoint(
+            id = "carryOverStreamShare",
+            summary = "Carry a share over to the stream that has its stream's name now",
+            description = "Needs `messages:read` too. The target's decision and the expiry stay.",
+            dryRun = true,
+            parameters = "IdemKey")
+    public RestResponse<StreamShare> carryOver(@PathParam("stream_share") String id, Body<Void> body) {
+        body.requireEmpty();
+        StreamShare share = caller.onResource(id, scope -> shares.view(repository.get(scope, id)));
+        String birth = sharing.birthOfShareable(share.accountId(), share.stream());
+        Function<Scope, Outcome<StreamShare>> work = scope -> shares.carryOver(scope, id, birth);
+        return commands.of(() -> commands.commit(id, work))
+                .plan(() -> commands.rolledBack(id, work))
+                .once(body)
+                .ok();
     }
 
     @DELETE

@@ -1,10 +1,12 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.protocol.text.StreamBirth;
 import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The subjects, exports and imports of a stream share. The target gets no subject of the ordinary JetStream API: its requests arrive
@@ -29,7 +31,12 @@ final class StreamShareSubjects {
 
     /** Never stored. */
     static List<ExportEntity> exports(StreamShareEntity share) {
-        return List.of(export(share, "service", requests(share)), export(share, "stream", deliveries(share)));
+        ExportEntity requests = export(share, "service", requests(share));
+        if (share.streamBirth != null || share.streamGone) {
+            requests.description =
+                    StreamBirth.description(Objects.requireNonNullElse(share.streamBirth, StreamBirth.NONE));
+        }
+        return List.of(requests, export(share, "stream", deliveries(share)));
     }
 
     /** Never stored. */

@@ -101,10 +101,7 @@ class StreamShares {
     Outcome<StreamShareResource.StreamShare> store(Scope scope, StreamShareEntity row) {
         // The account's row is locked first, so that two calls cannot both take its last exports.
         accountTouch.touch(scope.orgId(), row.accountId);
-        twin(row).ifPresent(there -> {
-            throw ProblemException.of(
-                    ErrorCode.ALREADY_EXISTS, "The stream is shared with that account already, as " + there.id + ".");
-        });
+        twin(row).ifPresent(there -> replace(there, row));
         requireRoom(scope, row);
         if (row.importerAccountId != null) {
             offers.admit(scope, accounts.get(scope, row.importerAccountId), row);
@@ -116,6 +113,41 @@ class StreamShares {
                         "stream_share.created",
                         StreamShareResource.PATH + row.id,
                         Map.of("name", row.stream, "target", row.targetPublicKey, "state", row.state));
+    }
+
+    /** The share of an earlier stream gives way. Its activations are void, because the new exports revoke older ones. */
+    private void replace(StreamShareEntity there, StreamShareEntity row) {
+        if (!there.streamGone && (there.streamBirth == null || there.streamBirth.equals(row.streamBirth))) {
+            throw ProblemException.of(
+                    ErrorCode.ALREADY_EXISTS, "The stream is shared with that account already, as " + there.id + ".");
+        }
+        shares.delete(there);
+        locator.remove(there.id);
+        shares.flush();
+    }
+
+    /** Nothing happens when the share has this stream already. */
+    Outcome<StreamShareResource.StreamShare> carryOver(Scope scope, String id, String birth) {
+        accountTouch.touch(scope.orgId(), shares.get(scope, id).accountId);
+        StreamShareEntity row = shares.locked(scope, id);
+        if (row.isExpired(clock.instant())) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "The share has expired. Revoke it, and share the stream again.");
+        }
+        StreamShareResource.StreamShare before = view(row);
+        if (birth.equals(row.streamBirth) && !row.streamGone) {
+            return Outcome.changed(before, before);
+        }
+        var _ = shares.bind(row, birth, false);
+        row.streamBirth = birth;
+        row.streamGone = false;
+        row.updatedAt = clock.instant();
+        shares.flush();
+        return Outcome.changed(before, view(row))
+                .audited(
+                        "stream_share.carried_over",
+                        StreamShareResource.PATH + id,
+                        Map.of("name", row.stream, "target", row.targetPublicKey));
     }
 
     private void requireRoom(Scope scope, StreamShareEntity row) {

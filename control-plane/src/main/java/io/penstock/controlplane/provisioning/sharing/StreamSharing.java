@@ -49,9 +49,16 @@ class StreamSharing {
 
     DryRun tryShare(String account, StreamShareResource.StreamShareCreate form) {
         DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
-        requireShareable(account, form.stream());
+        return tryShare(account, form, birthOfShareable(account, form.stream()));
+    }
+
+    private DryRun tryShare(String account, StreamShareResource.StreamShareCreate form, String birth) {
         String id = ids.next("sshr");
-        Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());
+        Function<Scope, StreamShareEntity> draft = scope -> {
+            StreamShareEntity row = shares.draft(scope, account, id, form, clock.instant());
+            row.streamBirth = birth;
+            return row;
+        };
         DryRun planned = commands.rolledBack(account, scope -> shares.store(scope, draft.apply(scope)));
         if (form.mirror() != null) {
             mirrors.check(mirror(shares.view(caller.onResource(account, draft)), form), Optional.empty());
@@ -72,7 +79,9 @@ class StreamSharing {
 
     private StreamShareResource.StreamShare create(String account, StreamShareResource.StreamShareCreate form) {
         // Every refusal comes before anything is signed or stored.
-        tryShare(account, form);
+        DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
+        String birth = birthOfShareable(account, form.stream());
+        tryShare(account, form, birth);
         String id = ids.next("sshr");
         Instant now = clock.instant();
         StreamShareEntity draft = caller.onResource(account, scope -> shares.draft(scope, account, id, form, now));
@@ -81,6 +90,7 @@ class StreamSharing {
         return commands.commit(account, scope -> {
             // A transaction that is repeated needs a new entity.
             StreamShareEntity row = shares.draft(scope, account, id, form, now);
+            row.streamBirth = birth;
             row.apiToken = apiToken;
             row.deliverToken = deliverToken;
             return shares.store(scope, row);
@@ -97,8 +107,9 @@ class StreamSharing {
     }
 
     /** Sharing gives the payloads away, so the caller must be allowed to read them. */
-    private void requireShareable(String account, String stream) {
-        StreamAccess.Found found = JetStream.ifThere(() -> streams.find(account, stream, Permission.MESSAGES_READ))
+    String birthOfShareable(String account, String stream) {
+        StreamAccess.Found found = JetStream.ifThere(
+                        () -> streams.find(account, streams.liveName(account, stream), Permission.MESSAGES_READ))
                 .orElseThrow(() -> Shares.invalid("stream", "exists", "the account has no such stream"));
         if (!"limits".equals(found.info().retention())) {
             throw Shares.invalid(
@@ -106,6 +117,7 @@ class StreamSharing {
                     "retention",
                     "a mirror of a work-queue or interest stream would remove or hold back your messages; share a stream with limits retention");
         }
+        return found.info().birth();
     }
 
     private String activate(StreamShareEntity share, String subject, String type) {

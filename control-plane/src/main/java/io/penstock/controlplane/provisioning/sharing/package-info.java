@@ -5,7 +5,8 @@
  * only among accounts of one organisation.
  *
  * <p>A stream share's token is a hash of both public keys and the stream's name, so sharing again gives the same
- * {@code external}. The exports revoke activations older than the row. Revoking deletes the row. A stream share
- * outlives its stream. Mirrors that are connected when the stream is deleted still get its stored messages.
+ * {@code external}. The exports revoke activations older than the row. Revoking deletes the row. The export of its
+ * requests names the stream's birth, and the broker refuses any other stream. Mirrors that are connected when the stream
+ * goes to the trash still get its stored messages.
  */
 package io.penstock.controlplane.provisioning.sharing;

@@ -117,7 +117,10 @@ class ClientChanges {
                 changes.forEach(change -> audit.byClient(scope, client(change), action(change)));
                 return null;
             });
-            streamsOf(changes, FREEING).forEach(stream -> trash.forgetIfGone(org, account, stream));
+            streamsOf(changes, FREEING).forEach(stream -> {
+                trash.forgetIfGone(org, account, stream);
+                trash.announceRemoval(account, stream);
+            });
         });
     }
 

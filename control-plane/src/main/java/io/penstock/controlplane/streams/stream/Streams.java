@@ -308,6 +308,7 @@ public class Streams {
                     details,
                     () -> jetStream.of(current.info()).delete(account, "STREAM.DELETE." + name),
                     (scope, answer) -> records.forget(account, name));
+            trash.announceRemoval(account, name);
             return;
         }
         ObjectNode saved = trash.save(account, current.info());

@@ -16,6 +16,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,7 @@ public class Trash implements DueHandler {
     private final StreamRecords records;
     private final JetStream jetStream;
     private final DueTasks due;
+    private final Event<StreamRemoved> removed;
     private final ObjectMapper json;
     private final Clock clock;
     private final Duration window;
@@ -55,6 +57,7 @@ public class Trash implements DueHandler {
             StreamRecords records,
             JetStream jetStream,
             DueTasks due,
+            Event<StreamRemoved> removed,
             ObjectMapper json,
             Clock clock,
             @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h") Duration window) {
@@ -62,6 +65,7 @@ public class Trash implements DueHandler {
         this.records = records;
         this.jetStream = jetStream;
         this.due = due;
+        this.removed = removed;
         this.json = json;
         this.clock = clock;
         this.window = window;
@@ -258,5 +262,11 @@ public class Trash implements DueHandler {
 
     private void remove(StreamRecord record) {
         var _ = JetStream.ifThere(() -> jetStream.call(record.account(), "STREAM.DELETE." + record.name(), null));
+        announceRemoval(record.account(), record.name());
+    }
+
+    /** Call it outside a transaction, also for a stream that never was in the trash. */
+    void announceRemoval(String account, String name) {
+        removed.fire(new StreamRemoved(account, name));
     }
 }

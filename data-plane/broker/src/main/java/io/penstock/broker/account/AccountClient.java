@@ -22,6 +22,8 @@ import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Lanes;
 import io.penstock.protocol.Subjects;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntBiFunction;
 
 /** A part of the server as a client of one account. */
@@ -46,8 +48,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public boolean exportsBelow(String prefix) {
-        return account.exportedSubjects().stream().anyMatch(subject -> subject.startsWith(prefix));
+    public List<String> exportsBelow(String prefix) {
+        return account.exportedSubjects().entrySet().stream()
+                .filter(export -> export.getKey().startsWith(prefix))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -62,7 +63,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
     private volatile boolean managed;
-    private volatile List<String> exportedSubjects = List.of();
+    private volatile Map<String, String> exportedSubjects = Map.of();
     private volatile boolean tenantKeys;
     private volatile TraceSampling traceSampling;
     private volatile SubjectMappings mappings;
@@ -326,11 +327,11 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
-    public void updateExportedSubjects(List<String> subjects) {
+    public void updateExportedSubjects(Map<String, String> subjects) {
         exportedSubjects = subjects;
     }
 
-    List<String> exportedSubjects() {
+    Map<String, String> exportedSubjects() {
         return exportedSubjects;
     }
 

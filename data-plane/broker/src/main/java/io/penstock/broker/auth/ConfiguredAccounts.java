@@ -156,7 +156,8 @@ final class ConfiguredAccounts {
                 export.responseThreshold() == null ? ExportSpec.DEFAULT_THRESHOLD : export.responseThreshold(),
                 export.latency(),
                 export.accountTokenPosition(),
-                export.allowTrace());
+                export.allowTrace(),
+                "");
     }
 
     private static ImportSpec importOf(AccountConfig account, ImportConfig one) throws AuthConfigException {

@@ -2,6 +2,7 @@ package io.penstock.broker.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * A client inside the server, bound to one account: how JetStream and the system services take part in routing.
@@ -18,9 +19,9 @@ public interface InternalClient {
         return null;
     }
 
-    /** Whether the subject of one of the account's exports begins with these wire bytes. */
-    default boolean exportsBelow(String prefix) {
-        return false;
+    /** The descriptions of the account's exports whose subjects begin with these wire bytes. */
+    default List<String> exportsBelow(String prefix) {
+        return List.of();
     }
 
     /** The account's limit of connections, or -1 for none. */

@@ -233,7 +233,8 @@ final class ClaimsToAccount {
                 threshold,
                 latency,
                 export.accountTokenPosition(),
-                export.allowTrace());
+                export.allowTrace(),
+                export.description());
     }
 
     private static ImportSpec importOf(Import one) throws ClaimsException {

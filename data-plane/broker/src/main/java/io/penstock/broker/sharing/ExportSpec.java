@@ -26,7 +26,8 @@ public record ExportSpec(
         Duration threshold,
         Latency latency,
         int accountTokenPosition,
-        boolean allowTrace) {
+        boolean allowTrace,
+        String description) {
     /** How long a service may take to answer when the export does not say. */
     public static final Duration DEFAULT_THRESHOLD = Duration.ofMinutes(2);
 }

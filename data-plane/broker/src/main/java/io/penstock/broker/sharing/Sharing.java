@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the interest graphs in step with what accounts declare to share. Declarations may come in any order: an import
@@ -68,8 +69,8 @@ public final class Sharing {
         specs.put(account, spec);
         Account owner = registry.find(account);
         if (owner != null) {
-            owner.updateExportedSubjects(
-                    spec.exports().stream().map(ExportSpec::subject).toList());
+            owner.updateExportedSubjects(spec.exports().stream()
+                    .collect(Collectors.toMap(ExportSpec::subject, ExportSpec::description, (first, _) -> first)));
         }
         List<Entry> before = new ArrayList<>(imports.getOrDefault(account, List.of()));
         List<Entry> after = new ArrayList<>();

@@ -125,7 +125,8 @@ class ImportRulesTest {
                 ExportSpec.DEFAULT_THRESHOLD,
                 null,
                 position,
-                false);
+                false,
+                "");
     }
 
     private Resolution resolve(ImportSpec wanted, ExportSpec export) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.protocol.Subjects;
@@ -243,6 +244,10 @@ final class Archive {
             Function<ConsumerConfig, Optional<ConsumerConfig>> rules,
             int limit)
             throws ArchiveException {
+        // The restored stream may not be the shared one. If it is, its mirrors make their consumers again.
+        if (ShareSubjects.isDelivery(entry.config().deliverSubject())) {
+            return;
+        }
         try {
             rules.apply(entry.config())
                     .ifPresent(config -> into.consumer(entry.name(), config, entry.progress(), lastSequence, limit));

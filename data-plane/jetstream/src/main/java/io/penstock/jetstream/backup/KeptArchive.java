@@ -1,9 +1,11 @@
 package io.penstock.jetstream.backup;
 
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamStateInfo;
+import io.penstock.protocol.text.StreamBirth;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
@@ -52,8 +54,10 @@ public final class KeptArchive implements AutoCloseable {
         return machine.account();
     }
 
+    /** With the stream's birth, which keeps its shares. */
     public StreamConfig config() {
-        return machine.config();
+        return PromotionNote.BORN.set(
+                machine.config(), StreamBirth.of(machine.config().metadata(), machine.created()));
     }
 
     /** The backup from its beginning, for a stream of this name. */

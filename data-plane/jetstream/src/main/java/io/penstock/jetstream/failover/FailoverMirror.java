@@ -278,6 +278,7 @@ public final class FailoverMirror implements MirrorFeed {
             config = OriginSettings.note(machine.config(), state.config(), config);
         }
         config = PromotionNote.COPIED_EPOCHS.set(config, state.epochs());
+        config = PromotionNote.BORN.set(config, PromotionNote.BORN.of(state.config()));
         if (!state.term().equals(OriginTerm.NONE)) {
             config = PromotionNote.LINE.set(
                     config, Promotion.lineOf(state.config(), state.term().created()));

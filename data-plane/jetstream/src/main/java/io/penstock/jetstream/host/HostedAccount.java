@@ -146,4 +146,14 @@ public final class HostedAccount {
         StreamDirectory.Entry entry = context().shared().directory().get(stream);
         return entry == null ? context().remote().config(stream) : entry.config();
     }
+
+    /** When this region's stream of the name was created; 0 without one. */
+    public long streamCreated(String stream) {
+        if (host().assignments() != null) {
+            StreamAssignment assigned = host().assignments().get(name(), stream);
+            return assigned == null ? 0 : assigned.created();
+        }
+        StreamDirectory.Entry entry = context().shared().directory().get(stream);
+        return entry == null ? 0 : entry.created();
+    }
 }

@@ -407,12 +407,14 @@ final class Handover {
     private void promote(StreamConfig ofCut, SkippedSequences skipped, String stateAt) {
         StreamConfig known = knownOrigin();
         List<SkippedSequences> earlier = known == null ? List.of() : SkippedSequences.all(known);
+        StreamConfig notes = ofCut != null
+                ? ofCut
+                : PromotionNote.BORN.set(mirror, known == null ? "" : PromotionNote.BORN.of(known));
         fit(
                 ofCut,
                 fitted -> pending.answerHere(PromoteRequest.amended(
                         update.apply(fitted),
-                        config -> skipped.setIn(
-                                PromotionNote.copy(ofCut == null ? mirror : ofCut, config), earlier, stateAt))));
+                        config -> skipped.setIn(PromotionNote.copy(notes, config), earlier, stateAt))));
     }
 
     /** Null when it is deleted. */

@@ -177,7 +177,9 @@ public final class StreamAdmission {
     private static boolean isShared(HostedAccount account, StreamConfig config) {
         return Failover.names(config).stream()
                 .map(name -> ShareSubjects.requestPrefix(Subjects.fromUtf8(name)))
-                .anyMatch(account.context().client()::exportsBelow);
+                .flatMap(prefix -> account.context().client().exportsBelow(prefix).stream())
+                .anyMatch(
+                        description -> ShareSubjects.covers(description, config, account.streamCreated(config.name())));
     }
 
     /** An update of a stream that does not exist is told of a fault in its configuration first, as by nats-server. */

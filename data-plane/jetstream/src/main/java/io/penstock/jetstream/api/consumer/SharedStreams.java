@@ -61,7 +61,7 @@ public final class SharedStreams {
     }
 
     private void create(ApiCall call, StreamLeader stream, String[] tokens) throws InvalidJsonException {
-        if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
+        if (MetadataFlag.SUSPENDED.isSet(stream.machine().config()) || !isShared(call, stream, tokens)) {
             throw JsError.STREAM_NOT_FOUND.raise();
         }
         if (stream.machine().config().retention() != RetentionPolicy.LIMITS) {
@@ -89,6 +89,14 @@ public final class SharedStreams {
                 new ApiCall(call.account(), subject, call.reply(), call.headers(), body, call.origin(), call.heard())
                         .redirected(subject, call.formerName()),
                 subject.split("\\."));
+    }
+
+    /** False for another stream under the shared name, and once this node knows that the share is revoked. */
+    private static boolean isShared(ApiCall call, StreamLeader stream, String[] tokens) {
+        String prefix = ShareSubjects.requestPrefix(tokens[VERB + 1]) + tokens[SHARE] + ".";
+        return call.account().context().client().exportsBelow(prefix).stream()
+                .anyMatch(description -> ShareSubjects.covers(
+                        description, stream.machine().config(), stream.machine().created()));
     }
 
     /** A consumer that acknowledges nothing, and goes when its mirror has not listened for 10 s. */

@@ -73,6 +73,7 @@ public final class AccountPolicy {
                 : config;
         // The streams that its line has left behind must not supersede it.
         restored = keepsNames ? PromotionNote.LINE.set(restored, "") : restored;
+        restored = PromotionNote.BORN.set(restored, PromotionNote.BORN.of(given));
         if (assignments != null && !assignments.supports(ClusterFeature.SUPERSESSION)) {
             return PromotionNote.SUPERSEDED.set(restored, "");
         }
@@ -138,7 +139,10 @@ public final class AccountPolicy {
     private static StreamConfig keepingPromotion(HostedAccount account, StreamConfig existing, StreamConfig given) {
         StreamConfig asked = Successor.set(given, existing == null ? null : Successor.of(existing));
         if (!account.context().spansRegions() && !StreamRole.of(asked).isPromoted()) {
-            return PromotionNote.SUPERSEDED.set(asked, existing == null ? "" : PromotionNote.SUPERSEDED.of(existing));
+            for (PromotionNote note : List.of(PromotionNote.SUPERSEDED, PromotionNote.LINE, PromotionNote.BORN)) {
+                asked = note.set(asked, existing == null ? "" : note.of(existing));
+            }
+            return asked;
         }
         if (existing != null) {
             return PromotionNote.copy(existing, Promotion.of(existing).setIn(asked));

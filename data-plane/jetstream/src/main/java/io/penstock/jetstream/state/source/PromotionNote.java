@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.source;
 
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.StreamBirth;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,7 +26,9 @@ public enum PromotionNote {
     /** The epochs of the promoted cut; see {@code Epochs}. */
     COPIED_EPOCHS("penstock.copied_epochs"),
     /** On a promoted stream and its standbys: see {@code Promotion.lineOf}. */
-    LINE("penstock.line"),
+    LINE(StreamBirth.LINE_KEY),
+    /** On a stream that comes from a backup, and on its successors: see {@link StreamBirth}. */
+    BORN(StreamBirth.KEY),
     /** On a standby: its origin's count of promotions and names; see {@code Promotion.ofOrigin}. */
     ORIGIN_PROMOTION("penstock.origin_promotion"),
     /** On a standby that was a superseded stream: its identity at that time. */

@@ -10,10 +10,13 @@ import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Json;
 import io.penstock.admin.support.Pause;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.protocol.text.StreamBirth;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -179,6 +182,7 @@ public final class StreamRestore {
                 return existing.get();
             }
             sent.add(stream);
+            keepBirth(config, stream);
             String subject = begin(link, stream, config, start.state());
             int chunkBytes = (int) Math.min(CHUNK_BYTES, link.connection().getMaxPayload());
             for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
@@ -189,6 +193,18 @@ public final class StreamRestore {
             link.ask(subject, new byte[0], Duration.ofSeconds(60 + bytes / LOADED_BYTES_PER_SECOND));
         }
         return link.info(name).orElseThrow(() -> new BrokerException("the stream is gone after its restore"));
+    }
+
+    /** The restored stream gets a new creation time, and its shares know it by its birth. */
+    private static void keepBirth(ObjectNode config, StreamCopy stream) {
+        if (MqttStreams.isMqtt(stream.name())) {
+            return;
+        }
+        ObjectNode metadata = config.withObjectProperty("metadata");
+        Map<String, String> notes = new HashMap<>();
+        metadata.properties()
+                .forEach(note -> notes.put(note.getKey(), note.getValue().asText()));
+        metadata.put(StreamBirth.KEY, StreamBirth.of(notes, GoTime.nanos(Instant.parse(stream.created()))));
     }
 
     /** Answers the subject for the chunks. */

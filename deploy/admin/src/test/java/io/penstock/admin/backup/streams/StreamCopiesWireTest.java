@@ -15,6 +15,8 @@ import io.penstock.admin.backup.service.Installation;
 import io.penstock.admin.backup.store.FolderStore;
 import io.penstock.admin.backup.work.Progress;
 import io.penstock.admin.backup.work.Workers;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.text.StreamBirth;
 import io.penstock.support.tls.OutgoingTls;
 import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
@@ -132,6 +134,8 @@ class StreamCopiesWireTest {
         assertThat(at("SEALED", "/state/messages")).isEqualTo("2");
         for (StreamCopy copy : streams.copies()) {
             assertThat(restore.creationTimes()).containsEntry(copy, at(copy.name(), "/created"));
+            assertThat(at(copy.name(), "/config/metadata/" + StreamBirth.KEY))
+                    .isEqualTo(Long.toString(GoTime.nanos(Instant.parse(copy.created()))));
         }
     }
 
