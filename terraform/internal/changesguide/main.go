@@ -33,7 +33,7 @@ If the apply fails before the parent goes, its consumers and entries keep their 
 
 | Replaced | Its children |
 |---|---|
-| Stream or bucket | Consumers and entries are replaced in the same apply; a consumer follows a new name only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings, shares and connectors stay. The plan [names what stalls](changing-together.md#what-a-replacement-stalls), such as mirrors and connectors. |
+| Stream or bucket | Consumers and entries are replaced in the same apply; a consumer follows a new name only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings and connectors stay. A share is carried over if this configuration manages it, and ends otherwise. The plan [names what stalls](changing-together.md#what-a-replacement-stalls), such as mirrors and connectors. |
 | Account, user, export, share, service account | They are replaced in the same apply. |
 | Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan warns and the apply fails. |
 | Project | The plan warns of its accounts and service accounts. The apply fails while it has accounts. |

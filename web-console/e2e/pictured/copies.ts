@@ -4,6 +4,10 @@ import { A, opens, type Shot } from './shot';
 
 const failures = (api: TestingApi) => addDeadLetters(api.state);
 const copies = (api: TestingApi) => addCopies(api.state);
+const endedShare = (api: TestingApi): void => {
+  copies(api);
+  for (const share of api.state.streamShares) share.state = 'ended';
+};
 const CONSUMERS = `${A}/streams/ORDERS/consumers`;
 
 /** Dead letters, stuck consumers, mirrors, sources, schedules and counters. */
@@ -73,6 +77,13 @@ export const COPIES: readonly Shot[] = [
     act: opens('Share for mirroring'),
   },
   { name: 'sharing-streams', path: `${A}/sharing?tab=streams`, before: copies },
+  { name: 'share-ended', path: `${A}/sharing?tab=streams`, before: endedShare },
+  {
+    name: 'share-carry-over',
+    path: `${A}/sharing?tab=streams`,
+    before: endedShare,
+    act: (page) => page.getByRole('button', { name: /^Carry over/ }).click(),
+  },
   { name: 'kv-mirror', path: `${A}/kv/settings-copy`, before: copies },
   {
     name: 'kv-mirror-create',

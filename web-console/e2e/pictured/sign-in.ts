@@ -10,6 +10,11 @@ export const SIGN_IN: readonly Shot[] = [
     before: (api) =>
       (api.state.signIn.provider = { issuer: 'https://login.meridian-freight.example', client_id: 'penstock' }),
   },
+  {
+    name: 'sign-in-suspended',
+    path: `/orgs/${IDS.org}/sign-in`,
+    before: (api) => (api.state.signIn.provider = { issuer: 'https://accounts.google.com', client_id: 'penstock' }),
+  },
   { name: 'profile', path: '/profile' },
   { name: 'after-reset', path: '/after-reset' },
   {

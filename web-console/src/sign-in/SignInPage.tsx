@@ -141,8 +141,9 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
       <form className="stack" style={FORM_LOOK} noValidate onSubmit={(event) => void save(event)}>
         {sso.suspended_reason ? (
           <p role="alert">
-            <StateMark state="held">suspended</StateMark> Nobody can sign in through this provider:{' '}
-            {sso.suspended_reason}.
+            <StateMark state="held">suspended</StateMark>
+            <br />
+            Nobody can sign in through this provider: {sso.suspended_reason}.
           </p>
         ) : null}
         <p className="ink2">Register the redirect URI at your provider. Give the sign-in URL to your members.</p>

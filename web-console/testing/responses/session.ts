@@ -49,7 +49,9 @@ const sso = ({ state: { signIn } }: Call) => ({
   issuer: signIn.provider?.issuer ?? null,
   client_id: signIn.provider?.client_id ?? null,
   required_domain: null,
-  suspended_reason: null,
+  suspended_reason: signIn.provider?.issuer.endsWith('google.com')
+    ? 'Google signs in private accounts too, so enter your Workspace domain'
+    : null,
   redirect_uri: `https://id.penstock.example/realms/penstock/broker/${IDS.org}/endpoint`,
   sign_in_url: `https://console.penstock.example/sso/${IDS.org}`,
   etag: '"v1"',

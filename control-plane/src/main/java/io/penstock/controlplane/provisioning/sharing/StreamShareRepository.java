@@ -5,6 +5,7 @@ import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
 import java.util.List;
@@ -13,6 +14,12 @@ import java.util.Objects;
 /** Stream shares: those of the own accounts, and through {@link #offered} those made to them. */
 @ApplicationScoped
 public class StreamShareRepository extends TenantRepository<StreamShareEntity> {
+    private final Sql sql;
+
+    StreamShareRepository(Sql sql) {
+        this.sql = sql;
+    }
+
     /** A share made to this own account, or 404. */
     StreamShareEntity offered(AccountEntity account, String id) {
         return find("id = ?1 and targetPublicKey = ?2", id, keyOf(account))
@@ -31,16 +38,15 @@ public class StreamShareRepository extends TenantRepository<StreamShareEntity> {
 
     /** Does nothing if the share was bound otherwise since {@code seen} was read. Returns whether it has changed the row. */
     boolean bind(StreamShareEntity seen, String birth, boolean gone) {
-        return getEntityManager()
-                        .createNativeQuery("update stream_share set stream_birth = nullif(?1, ''), stream_gone = ?2"
-                                + " where id = ?3 and coalesce(stream_birth, '') = ?4 and stream_gone = ?5")
-                        .setParameter(1, Objects.toString(birth, ""))
-                        .setParameter(2, gone)
-                        .setParameter(3, seen.id)
-                        .setParameter(4, Objects.toString(seen.streamBirth, ""))
-                        .setParameter(5, seen.streamGone)
-                        .executeUpdate()
-                > 0;
+        int changed = sql.update(
+                "update stream_share set stream_birth = nullif(?1, ''), stream_gone = ?2"
+                        + " where id = ?3 and coalesce(stream_birth, '') = ?4 and stream_gone = ?5",
+                Objects.toString(birth, ""),
+                gone,
+                seen.id,
+                Objects.toString(seen.streamBirth, ""),
+                seen.streamGone);
+        return changed > 0;
     }
 
     /** Waits for a change that is under way. */

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -197,7 +198,8 @@ public final class StreamRestore {
 
     /** The restored stream gets a new creation time, and its shares know it by its birth. */
     private static void keepBirth(ObjectNode config, StreamCopy stream) {
-        if (MqttStreams.isMqtt(stream.name())) {
+        if (MqttStreams.isMqtt(stream.name())
+                || Objects.toString(stream.created(), "").isEmpty()) {
             return;
         }
         ObjectNode metadata = config.withObjectProperty("metadata");
