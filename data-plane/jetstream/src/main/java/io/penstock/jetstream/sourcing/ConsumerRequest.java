@@ -77,7 +77,7 @@ final class ConsumerRequest {
         this.checkedFilters = config.external() == null || config.consumer() != null
                 ? List.of()
                 : source.filters().stream().map(Subjects::fromUtf8).toList();
-        this.requestSubject = create(new Start(0, null), IDENTITY_LEVEL, "", "").subject();
+        this.requestSubject = createSubject(name);
     }
 
     /** Whether a delivery is one that was asked for. An origin behind a link can send any subject. */
@@ -110,10 +110,7 @@ final class ConsumerRequest {
                 + (level < IDENTITY_LEVEL ? "" : IDENTITY + ": " + identity + "\r\n");
         byte[] headers = level < SOURCING_LEVEL ? Headers.NONE : Headers.of(lines);
         if (config.consumer() != null) {
-            return new Message(
-                    subject("RESET", "." + config.consumer().name()),
-                    source.isMirror() ? Headers.NONE : headers,
-                    Headers.NONE);
+            return new Message(requestSubject, source.isMirror() ? Headers.NONE : headers, Headers.NONE);
         }
         String consumer = level < SOURCING_LEVEL ? name + "_" + token : name;
         ObjectNode request = JetStreamJson.object().put("stream_name", config.name());
@@ -128,8 +125,15 @@ final class ConsumerRequest {
         } else if (filters.size() > 1) {
             filters.forEach(wanted.putArray("filter_subjects")::add);
         }
-        String rest = filters.size() == 1 ? "." + consumer + "." + filters.getFirst() : "";
-        return new Message(subject("CREATE", rest), headers, JetStreamJson.write(request));
+        return new Message(createSubject(consumer), headers, JetStreamJson.write(request));
+    }
+
+    private String createSubject(String consumer) {
+        if (config.consumer() != null) {
+            return subject("RESET", "." + config.consumer().name());
+        }
+        List<String> filters = source.filters();
+        return subject("CREATE", filters.size() == 1 ? "." + consumer + "." + filters.getFirst() : "");
     }
 
     /** A request that every origin refuses. It has the subject of {@link #create}, so it needs no further permission. */
