@@ -10,6 +10,9 @@ import io.penstock.controlplane.testing.TenantWithBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,11 @@ class ConnectorStreamsTest extends TenantWithBroker {
         configure("S", "retention:'workqueue'");
         assertThat(refused(post(TRY, OUT + ",start:'new'"))).isEqualTo("start");
         ok(post(TRY, OUT + ",start:'all',filter_subjects:['*.a']"));
+        IntFunction<String> filters = count -> IntStream.range(0, count)
+                .mapToObj(i -> "'*.a" + i + "'")
+                .collect(Collectors.joining(",", OUT + ",start:'all',filter_subjects:[", "]"));
+        ok(post(TRY, filters.apply(256)));
+        assertThat(refused(post(TRY, filters.apply(257)))).isEqualTo("filter_subjects");
         String former = OUT + ",start:'all',filter_subjects:['former']";
         assertThat(refused(post(TRY, former))).isEqualTo("filter_subjects");
         broker.report(account, "S", "total:1");
