@@ -128,7 +128,7 @@ final class LargestClientLists {
 
     private static String mqttFilters(Disturbances on) {
         List<String> filters = IntStream.range(0, ENTRIES)
-                .mapToObj(n -> PREFIX.replace('.', '/') + "f" + n + "/#")
+                .mapToObj(n -> "a/".repeat(8) + "f".repeat(220) + n + "/#")
                 .toList();
         Connect connect = Connect.of(MqttWireClient.V3, "loud").login("denied", "denied");
         try (MqttWireClient client = MqttWireClient.connect(on.tenant().mqttPort(), connect)) {
