@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
  * whose exporter is unknown waits for it. Everything is guarded by the monitor of this object; messages flow past it.
  */
 public final class Sharing {
+    /** A chain of imports this long counts as a cycle; no message gets so far. */
+    private static final int LONGEST_CHAIN = 256;
     /**
      * One import and what came of it.
      *
@@ -83,7 +85,7 @@ public final class Sharing {
         } else {
             imports.put(account, after);
         }
-        after.forEach(entry -> update(account, entry));
+        update(account, after, _ -> true);
         updateImportersOf(account);
     }
 
@@ -126,13 +128,12 @@ public final class Sharing {
     /** Ends what has run out by now: activations and ways back of requests. Called about once a second. */
     public synchronized void expire() {
         long now = clock.instant().getEpochSecond();
-        imports.forEach((account, entries) -> entries.forEach(entry -> {
-            if (entry.resolution instanceof Resolution.Active active
-                    && active.expires() > 0
-                    && active.expires() < now) {
-                update(account, entry);
-            }
-        }));
+        imports.forEach((account, entries) -> update(
+                account,
+                entries,
+                entry -> entry.resolution instanceof Resolution.Active active
+                        && active.expires() > 0
+                        && active.expires() < now));
         replies.values().forEach(ReplyRoutes::expire);
     }
 
@@ -146,14 +147,21 @@ public final class Sharing {
     }
 
     private void updateImportersOf(String exporter) {
-        imports.forEach((account, entries) -> entries.forEach(entry -> {
-            if (entry.spec.exporter().equals(exporter)) {
-                update(account, entry);
-            }
-        }));
+        imports.forEach((account, entries) ->
+                update(account, entries, entry -> entry.spec.exporter().equals(exporter)));
     }
 
-    private void update(String importer, Entry entry) {
+    private void update(String importer, List<Entry> entries, Predicate<Entry> which) {
+        // A search for cycles ends at the importer, so its results hold while only the importer's entries change.
+        Map<Entry, Boolean> leadBack = new HashMap<>(0);
+        for (Entry entry : entries) {
+            if (which.test(entry)) {
+                update(importer, entry, leadBack);
+            }
+        }
+    }
+
+    private void update(String importer, Entry entry, Map<Entry, Boolean> leadBack) {
         Instant now = clock.instant();
         Resolution fresh = ImportRules.resolve(importer, entry.spec, specs.get(entry.spec.exporter()), now);
         if (entry.wiring != null && fresh.equals(entry.resolution)) {
@@ -161,7 +169,7 @@ public final class Sharing {
         }
         entry.disconnect();
         if (fresh instanceof Resolution.Active) {
-            fresh = refuseIfTangled(importer, entry, fresh);
+            fresh = refuseIfTangled(importer, entry, fresh, leadBack);
         }
         entry.resolution = fresh;
         if (fresh instanceof Resolution.Active active) {
@@ -169,7 +177,7 @@ public final class Sharing {
         }
     }
 
-    private Resolution refuseIfTangled(String importer, Entry entry, Resolution fresh) {
+    private Resolution refuseIfTangled(String importer, Entry entry, Resolution fresh, Map<Entry, Boolean> leadBack) {
         ImportSpec spec = entry.spec;
         for (Entry other : imports.getOrDefault(importer, List.of())) {
             if (other != entry
@@ -182,25 +190,29 @@ public final class Sharing {
                         + spec.path().local() + "\", previously used in import for account " + spec.exporter());
             }
         }
-        Set<String> visited = new HashSet<>(Set.of(importer));
-        return leadsBack(spec, spec.exporter(), spec.path().remote(), visited)
+        return leadsBack(spec, importer, leadBack, 0)
                 ? new Resolution.Refused("import of \"" + spec.path().remote() + "\" forms a cycle")
                 : fresh;
     }
 
-    private boolean leadsBack(ImportSpec spec, String account, String subject, Set<String> visited) {
-        if (!visited.add(account)) {
+    /** @param known the answers for the imports that were followed before, so that none is followed twice */
+    private boolean leadsBack(ImportSpec spec, String importer, Map<Entry, Boolean> known, int depth) {
+        if (spec.exporter().equals(importer) || depth == LONGEST_CHAIN) {
             return true;
         }
-        for (Entry next : imports.getOrDefault(account, List.of())) {
-            if (next.wiring != null
-                    && next.spec.kind() == spec.kind()
-                    && Subjects.overlap(subject, next.spec.path().local())
-                    && leadsBack(spec, next.spec.exporter(), next.spec.path().remote(), visited)) {
+        for (Entry next : imports.getOrDefault(spec.exporter(), List.of())) {
+            if (next.wiring == null
+                    || next.spec.kind() != spec.kind()
+                    || !Subjects.overlap(spec.path().remote(), next.spec.path().local())) {
+                continue;
+            }
+            if (!known.containsKey(next)) {
+                known.put(next, leadsBack(next.spec, importer, known, depth + 1));
+            }
+            if (known.get(next)) {
                 return true;
             }
         }
-        visited.remove(account);
         return false;
     }
 
