@@ -87,7 +87,7 @@ var RoleAssignment = &engine.Kind{
 	Name:         "role_assignment",
 	Doc:          "A role of a person or a service account, in the whole organisation or in one project. It says nothing about other assignments. It works at once.",
 	Collection:   "/v1/orgs/{organization}/role-assignments",
-	Item:         "/v1/role-assignments/{id}",
+	Item:         assignmentPath,
 	Parent:       Organization,
 	ParentAttr:   "organization",
 	Identity:     []string{"id"},
@@ -98,6 +98,10 @@ var RoleAssignment = &engine.Kind{
 	Shape:    shapeAssignment,
 	Validate: validateAssignment,
 	Plan:     onlyOneWhenNew("principal", "email"),
+
+	GuardDestroy:  guardAssignment,
+	ForcesReplace: isRoleChange,
+	Remove:        removeAssignment,
 	Attrs: []kind.Attr{
 		id("`ra_…`"),
 		organization(),
@@ -105,6 +109,8 @@ var RoleAssignment = &engine.Kind{
 		{Name: "email", Type: kind.String, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Normalize: foldedAddress, Doc: "E-mail of a member, instead of principal; null for a service account"},
 		{Name: "role", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, OneOf: []string{"owner", "admin", "developer", "viewer", "billing"}, Doc: "The role"},
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.ID("proj"), Doc: "Id of the project; without it the role holds in the whole organisation"},
+		{Name: "secrets_on_destroy", Type: kind.String, Mode: kind.Optional, Local: true, OneOf: []string{"revoke", "keep"},
+			Doc: "What destroying a person's last role in its project or organisation does with the credentials, NATS passwords and tokens of service accounts that they were shown. While there are any, that destroy is a plan error unless this was applied before. Changing `role` keeps them"},
 		createdAt(),
 		timeouts(),
 	},

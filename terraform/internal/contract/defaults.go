@@ -1,6 +1,9 @@
 package contract
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // defaults are what the real server fills in where the document does not say a value.
 func (s *Server) defaults(schema string, x *exchange) map[string]any {
@@ -61,6 +64,9 @@ func (s *Server) complete(schema string, body map[string]any) {
 		}
 	case "RoleAssignment":
 		body["principal"] = map[string]any{"kind": "service_account", "id": body["principal_id"], "name": "ci"}
+		if strings.HasPrefix(fmt.Sprint(body["principal_id"]), "usrp_") {
+			body["principal"] = map[string]any{"kind": "user", "id": body["principal_id"], "name": "ann@example.com"}
+		}
 		delete(body, "principal_id")
 	case "Share", "StreamShare":
 		body["state"], body["decided_at"] = "accepted", body["created_at"]

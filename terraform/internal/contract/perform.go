@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,6 +59,10 @@ func (s *Server) perform(x *exchange) (int, map[string]any) {
 
 func (s *Server) get(x *exchange) (int, map[string]any) {
 	name := x.op.answers["200"]
+	if name == "MemberSecretPage" {
+		data := slices.Repeat([]any{s.doc.SynthObject(s.doc.Schema("MemberSecret"))}, s.shown)
+		return 200, map[string]any{"data": data, "page": map[string]any{"next": nil, "prev": nil, "size": 500}}
+	}
 	if strings.HasSuffix(name, "Page") {
 		return s.list(x, strings.TrimSuffix(name, "Page"))
 	}

@@ -37,6 +37,15 @@ type Server struct {
 	works string
 	// Added to the answer of a dry run.
 	dryRunExtra map[string]any
+	// How many working secrets every person was shown.
+	shown int
+}
+
+// ShowSecrets sets how many working secrets every person was shown.
+func (s *Server) ShowSecrets(count int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.shown = count
 }
 
 type hook struct {
@@ -85,6 +94,7 @@ type replay struct {
 // Request that was seen.
 type Request struct {
 	Method, Path string
+	Query        string
 	Header       http.Header
 	Body         map[string]any
 }
@@ -313,7 +323,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, path string, raw
 			return 400, s.problem(400, "invalid_request", err.Error())
 		}
 	}
-	s.calls = append(s.calls, Request{Method: r.Method, Path: path, Header: r.Header.Clone(), Body: body})
+	s.calls = append(s.calls, Request{Method: r.Method, Path: path, Query: r.URL.RawQuery, Header: r.Header.Clone(), Body: body})
 	if r.Header.Get("Authorization") != "Bearer "+Token {
 		return 401, s.problem(401, "unauthenticated", "The token is wrong.")
 	}

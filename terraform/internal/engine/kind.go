@@ -91,6 +91,8 @@ type Kind struct {
 	AmendOn string
 	// GuardDestroy refuses a destroy that would lose data; at plan and again at apply.
 	GuardDestroy func(ctx context.Context, env *Env, state kind.Values) error
+	// ForcesReplace tells of a replacement that loses nothing. GuardDestroy and Remove then see force_destroy in the state.
+	ForcesReplace func(state, plan kind.Values) bool
 	// GuardReplace refuses a replacement whose create would fail after the destroy.
 	GuardReplace func(ctx context.Context, env *Env, state, plan kind.Values) error
 	// Create, Fetch, Change and Remove replace the plain calls where the API is not plain.

@@ -241,6 +241,9 @@ func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values,
 // forcesNow tells whether the plan's force_destroy covers the old object, so that one apply is enough. Under another name the
 // replacement may be create_before_destroy, whose delete never learns of the plan.
 func (r *Resource) forcesNow(state, plan kind.Values) bool {
+	if r.kind.ForcesReplace != nil {
+		return r.kind.ForcesReplace(state, plan)
+	}
 	return plan["force_destroy"] == true && r.kind.Key(state) == r.kind.Key(plan)
 }
 

@@ -55,11 +55,12 @@ export class ApiError extends Error {
 
 const DELETED_LIST = 'under Settings, Deleted streams and buckets';
 
-/** The API's remedies for something deleted are REST calls. These name the console's own. */
+/** The API's remedies for some refusals are REST calls. These name the console's own. */
 function consoleRemedy(problem: Partial<Problem> | null): string | null {
   if (problem?.code === 'already_exists' && problem.params?.recoverable === true) {
     return `A deleted stream or bucket keeps this name. Choose another one, or restore it or delete it for good ${DELETED_LIST}.`;
   }
+  if (problem?.code === 'secrets_undecided') return 'Choose above whether to revoke or keep the secrets.';
   if (problem?.code !== 'deleted_recoverable') return null;
   return problem.detail?.startsWith('The account')
     ? 'The account is deleted. Restore it in its Settings.'

@@ -3871,7 +3871,7 @@ export interface paths {
         post?: never;
         /**
          * Remove a member, or leave
-         * @description Needs members:write, except for oneself. Personal tokens of the person in this organisation end at once. Other secrets stay: see listMemberSecrets.
+         * @description Needs members:write, except for oneself. Personal tokens of the person in this organisation end at once. `secrets` decides about those of listMemberSecrets.
          */
         delete: operations["removeMember"];
         options?: never;
@@ -3892,7 +3892,7 @@ export interface paths {
         };
         /**
          * List the working secrets that a present or former member was shown
-         * @description NATS credentials and passwords that the person issued, and tokens of service accounts that they made or rotated. Removing the member ends none of them.
+         * @description NATS credentials and passwords that the person issued, and tokens of service accounts that they made or rotated. Needs audit:read, except for oneself.
          */
         get: operations["listMemberSecrets"];
         put?: never;
@@ -4529,8 +4529,31 @@ export interface paths {
         get: operations["getRoleAssignment"];
         put?: never;
         post?: never;
-        /** Take a role away */
+        /**
+         * Take a role away
+         * @description `secrets` decides about those of listRoleAssignmentSecrets.
+         */
         delete: operations["deleteRoleAssignment"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/role-assignments/{assignment}/secrets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the working secrets that taking a role away concerns
+         * @description Empty unless it is a person's last role in its project, or in the whole organisation. Then those of listMemberSecrets there that the person's other roles could not make.
+         */
+        get: operations["listRoleAssignmentSecrets"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -8289,7 +8312,7 @@ export interface components {
          * @description Stable code; new ones may be added, none is renamed.
          * @enum {string}
          */
-        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "payment_required" | "payment_failed" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "sso_required" | "second_factor_required" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "deleted_recoverable" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "plan_limit_exceeded" | "plan_not_feasible" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "cyclic_import" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout";
+        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "payment_required" | "payment_failed" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "sso_required" | "second_factor_required" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "deleted_recoverable" | "has_dependents" | "last_owner" | "secrets_undecided" | "deletion_protected" | "limit_below_usage" | "plan_limit_exceeded" | "plan_not_feasible" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "cyclic_import" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout";
         /** @description A limit of the new plan that the organisation is over. */
         Excess: {
             limit: components["schemas"]["LimitName"];
@@ -8997,7 +9020,7 @@ export interface components {
             revoked_at: string | null;
             /**
              * Format: date-time
-             * @description When a rotation revokes it.
+             * @description When a rotation or a member's removal revokes it.
              */
             revoke_at: string | null;
             issue_key: string | null;
@@ -9551,6 +9574,11 @@ export interface components {
         MeDelete: {
             /** @description The own address, to confirm. */
             email: string;
+            /**
+             * @description Whether to revoke or keep the working credentials, NATS passwords and tokens of service accounts that the person was shown. Required while there are any: 409 secrets_undecided.
+             * @enum {string|null}
+             */
+            secrets?: "revoke" | "keep" | null;
         };
         MeOnboarding: {
             bootstrap: components["schemas"]["Bootstrap"];
@@ -9622,6 +9650,11 @@ export interface components {
             expires_at: string;
             /** Format: date-time */
             last_used_at: string | null;
+            /**
+             * @description Null for a token whose service account is not confined to a project.
+             * @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            project_id: string | null;
         };
         MemberSecretPage: {
             data: components["schemas"]["MemberSecret"][];
@@ -22989,7 +23022,10 @@ export interface operations {
     };
     removeMember: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Whether to revoke or keep the working credentials, NATS passwords and tokens of service accounts that the person was shown. Required while there are any: 409 secrets_undecided. */
+                secrets?: "revoke" | "keep";
+            };
             header?: {
                 "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
@@ -24484,7 +24520,10 @@ export interface operations {
     };
     deleteRoleAssignment: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Whether to revoke or keep the working credentials, NATS passwords and tokens of service accounts that the person was shown. Required while there are any: 409 secrets_undecided. */
+                secrets?: "revoke" | "keep";
+            };
             header?: {
                 "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
@@ -24504,6 +24543,33 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRoleAssignmentSecrets: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                assignment: components["parameters"]["Assignment"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MemberSecretPage"];
+                };
             };
             default: components["responses"]["Problem"];
         };

@@ -25,7 +25,7 @@ export const TOPICS: Record<string, Topic> = {
   'edge-sites': { routes: ['edge-sites'] },
   failover: { routes: ['failover'] },
   mqtt: { routes: ['mqtt'] },
-  'people-and-roles': { routes: ['members', 'audit'], codes: /^(permission_denied|last_owner)$/ },
+  'people-and-roles': { routes: ['members', 'audit'], codes: /^(permission_denied|last_owner|secrets_undecided)$/ },
   'rest-and-terraform': { routes: ['service-accounts'] },
   history: { routes: ['metrics'] },
   'advisor-and-alerts': { routes: ['advisor', 'alerts'] },

@@ -12,7 +12,6 @@ import { roleMeans, ROLES } from '../lib/roles';
 import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
 import { Button } from '../ui/Button';
-import { DangerDialog } from '../ui/DangerDialog';
 import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { SelectField } from '../ui/FormFields';
@@ -21,13 +20,13 @@ import { CopyTerraform } from '../ui/Terraform';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
 import { ScopeField } from './InviteDialog';
+import { RemoveRoleDialog } from './RemoveRoleDialog';
 
 /** Who has which role where, people and service accounts alike. */
 export function AssignmentsTab({ query, members, blocked }: { query: UseQueryResult<RoleAssignment[]>; members: readonly Member[]; blocked: string | null }) {
   const { org } = useOrgHere();
   const { zone } = usePrefs();
   const now = useNow(10_000);
-  const refresh = useRefresh();
   const projects = useProjects(org.id);
   const [giving, setGiving] = useState(false);
   const [taking, setTaking] = useState<RoleAssignment | null>(null);
@@ -88,20 +87,7 @@ export function AssignmentsTab({ query, members, blocked }: { query: UseQueryRes
         )}
       </Listing>
       <GiveDialog opened={giving} onClose={() => setGiving(false)} members={members} />
-      <DangerDialog
-        opened={taking !== null}
-        onClose={() => setTaking(null)}
-        act="Remove role of"
-        name={taking?.principal.name ?? ''}
-        impact={[{ what: 'Role', figure: taking?.role ?? '', more: taking ? where(taking) : '' }]}
-        consequence="It works at once, for open sessions and tokens too. The role can be given again."
-        onConfirm={async () => {
-          if (!taking) return;
-          await api.DELETE('/v1/role-assignments/{assignment}', { params: { path: { assignment: taking.id }, header: { 'If-Match': taking.etag } } });
-          await refresh('role-assignments', 'members', 'principal');
-          noteDone(`${taking.principal.name} is no longer ${taking.role} ${where(taking)}.`);
-        }}
-      />
+      {taking ? <RemoveRoleDialog assignment={taking} where={where(taking)} onClose={() => setTaking(null)} /> : null}
     </>
   );
 }

@@ -72,7 +72,8 @@ it("lists a member's secrets and revokes the ticked ones before the removal", as
   api.answer('DELETE', /^\/v1\/tokens\//);
   await user.click(await screen.findByRole('button', { name: 'Remove Ruben Aalto' }));
   const dialog = within(await screen.findByRole('dialog', { name: /Remove member/ }));
-  await user.click(await dialog.findByRole('checkbox', { name: /NATS password/ }));
+  await user.click(await dialog.findByRole('radio', { name: 'Choose' }));
+  await user.click(dialog.getByRole('checkbox', { name: /NATS password/ }));
   await user.click(dialog.getByRole('checkbox', { name: /Token deploy/ }));
   await user.type(dialog.getByLabelText(/to go on/), 'ruben@meridian-freight.example');
   await user.click(dialog.getByRole('button', { name: 'Remove member' }));
@@ -80,8 +81,29 @@ it("lists a member's secrets and revokes the ticked ones before the removal", as
   expect(api.calls.filter((call) => !call.startsWith('GET'))).toEqual([
     expect.stringMatching(/^POST \/v1\/issuances\/iss_\w+\/actions\/revoke/),
     `DELETE /v1/tokens/${state.access.tokens.find((token) => token.name === 'deploy')?.id}`,
-    expect.stringMatching(/^DELETE .*\/members\//),
+    expect.stringMatching(/^DELETE .*\/members\/\w+\?secrets=keep$/),
   ]);
+});
+
+it.each([
+  ['', 'Remove Ruben Aalto', 'Remove member', 'Revoke all', 'revoke'],
+  ['?tab=roles', /^Remove role \w+ of ruben@/, 'Remove role', 'Keep all', 'keep'],
+])('removes nobody until it is told to revoke or keep their secrets: /members%s', async (tab, opener, act, label, sent) => {
+  const { user, api } = renderApp(`${A}/members${tab}`, freightState());
+  await user.click(await screen.findByRole('button', { name: opener }));
+  const dialog = within(await screen.findByRole('dialog'));
+  const question = within(await dialog.findByRole('radiogroup', { name: /shown 3 secrets/ }));
+  expect(question.queryByRole('radio', { checked: true })).toBeNull();
+  expect(question.getByRole('radio', { name: 'Revoke all' }).tabIndex).toBe(0);
+  await user.type(dialog.getByLabelText(/to go on/), 'ruben@meridian-freight.example{Enter}');
+  expect(dialog.getByRole('button', { name: act }).getAttribute('aria-disabled')).toBe('true');
+
+  await user.click(question.getByRole('radio', { name: label }));
+  await user.click(dialog.getByRole('button', { name: act }));
+
+  await expect
+    .poll(() => api.calls.filter((call) => !call.startsWith('GET')))
+    .toEqual([expect.stringMatching(`^DELETE .*\\?secrets=${sent}$`)]);
 });
 
 it('keeps the only owner, and says why', async () => {

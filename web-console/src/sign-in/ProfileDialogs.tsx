@@ -6,6 +6,7 @@ import type { Me } from '../api/types';
 import { loginUrl } from '../frame/session';
 import { passwordProblem } from '../lib/password';
 import { type CallStatus, useCall } from '../lib/use-call';
+import { type Answer, SecretsQuestion, UNDECIDED } from '../members/SecretsChoice';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
@@ -185,12 +186,19 @@ export function PasswordDialog({ me, onClose }: Props): ReactElement {
 
 export function DeleteDialog({ me, onClose }: Props): ReactElement {
   const [inTheWay, setInTheWay] = useState<unknown[]>([]);
+  const [shown, setShown] = useState<{ count: number; names: string[] } | null>(null);
+  const [answer, setAnswer] = useState<Answer>('');
   const remove = async (): Promise<void> => {
     try {
-      await api.POST('/v1/me/actions/delete', { body: { email: me.user.email } });
+      const secrets = answer === 'revoke' || answer === 'keep' ? answer : undefined;
+      await api.POST('/v1/me/actions/delete', { body: { email: me.user.email, secrets } });
     } catch (failure) {
-      const ids = asApiError(failure).problem?.params?.organizations;
+      const { code, problem } = asApiError(failure);
+      const ids = problem?.params?.organizations;
       setInTheWay(Array.isArray(ids) ? ids : []);
+      // Only the refusal counts the secrets of organisations that do not admit this session.
+      if (code === 'secrets_undecided')
+        setShown({ count: Number(problem?.params?.secrets), names: problem?.params?.names as string[] });
       throw failure;
     }
     window.location.assign('/signed-out');
@@ -204,8 +212,18 @@ export function DeleteDialog({ me, onClose }: Props): ReactElement {
       name={me.user.email}
       impact={[{ what: 'Organisations that you leave', figure: me.organizations.length }]}
       consequence="Your roles and personal tokens end at once, and organisations without other members are closed. Open invoices stay due."
+      unready={shown && !answer ? UNDECIDED : null}
       onConfirm={remove}
     >
+      {shown ? (
+        <>
+          <SecretsQuestion count={shown.count} own value={answer} onChange={setAnswer} />
+          <p className="small mono wrap-words">
+            {shown.names.join(', ')}
+            {shown.count > shown.names.length ? ', …' : ''}
+          </p>
+        </>
+      ) : null}
       {names.length > 0 ? (
         <p className="wrap-words">
           Close or hand over first: <b>{names.join(', ')}</b>

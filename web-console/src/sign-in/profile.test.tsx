@@ -1,3 +1,4 @@
+import { screen, within } from '@testing-library/react';
 import { expect, it, vi } from 'vitest';
 import { renderApp } from '../../testing/render-app';
 import { emptyState, IDS } from '../../testing/seed';
@@ -46,6 +47,19 @@ it('names the organisation that keeps a login from being deleted', async () => {
   await confirm(state.person.email);
   await expectSent(api, `${ACTIONS}/delete`, { email: state.person.email });
   await see('Close or hand over first: Meridian Freight');
+});
+
+it('asks what becomes of the secrets before it deletes a login', async () => {
+  const { api, state, user } = renderApp('/profile');
+  const more = { params: { secrets: 2, names: ['worker', 'deploy'] } };
+  api.faults.push({ method: 'POST', path: /delete$/, status: 409, code: 'secrets_undecided', detail: 'No.', more });
+  await press('Delete login');
+  await confirm(state.person.email);
+  await expectSent(api, `${ACTIONS}/delete`, { email: state.person.email });
+  await see('worker, deploy');
+  await user.click(screen.getByRole('radio', { name: 'Revoke all' }));
+  await user.click(within(screen.getByRole('dialog')).getByRole('button', { name: 'Delete login' }));
+  await expectSent(api, `${ACTIONS}/delete`, { email: state.person.email, secrets: 'revoke' });
 });
 
 it('offers a session by single sign-on no change', async () => {

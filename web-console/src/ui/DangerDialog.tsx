@@ -39,12 +39,14 @@ interface Props {
   impact: readonly ImpactRow[];
   /** What cannot be undone, or for how long it can. */
   consequence: React.ReactNode;
+  /** Why it cannot go on yet, apart from the typed name. */
+  unready?: string | null;
   onConfirm: () => Promise<void>;
   children?: React.ReactNode;
 }
 
 /** A destructive act: counts first, then the typed name; the focus starts on the safe button. */
-export function DangerDialog({ opened, onClose, act, title = act, name, impact, consequence, onConfirm, children }: Props) {
+export function DangerDialog({ opened, onClose, act, title = act, name, impact, consequence, unready, onConfirm, children }: Props) {
   const [typed, setTyped] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -67,7 +69,7 @@ export function DangerDialog({ opened, onClose, act, title = act, name, impact, 
     }
   };
   const plain = (text: string) => text.trim().normalize();
-  const blocked = busy ? 'The call is under way.' : typed !== '' && plain(typed) === plain(name) ? null : `Type ${name} first.`;
+  const blocked = busy ? 'The call is under way.' : (unready ?? (typed !== '' && plain(typed) === plain(name) ? null : `Type ${name} first.`));
 
   return (
     <Dialog

@@ -63,6 +63,7 @@ interface ChoiceProps<T extends string> {
 export function Choice<T extends string>({ label, value, options, onChange, help, short }: ChoiceProps<T>) {
   const id = useId();
   const free = options.filter((option) => !option.blocked);
+  const focusable = options.find((option) => option.value === value) ?? free[0];
   return (
     <div className="field">
       <span className="field-label" id={id}>
@@ -95,7 +96,7 @@ export function Choice<T extends string>({ label, value, options, onChange, help
               aria-checked={option.value === value}
               aria-disabled={option.blocked ? 'true' : undefined}
               title={option.blocked}
-              tabIndex={option.value === value ? 0 : -1}
+              tabIndex={option === focusable ? 0 : -1}
               onClick={() => (option.blocked ? undefined : onChange(option.value))}
             >
               {option.label}

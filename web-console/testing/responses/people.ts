@@ -18,7 +18,12 @@ const createToken = ({ state, body, now }: Call, owner: ApiToken['owner']) =>
 
 function memberSecrets({ state, id, now }: Call) {
   if (byId(state.access.members, id).name !== 'Ruben Aalto') return page([]);
-  const times = { shown_at: iso(now - 30 * DAY), expires_at: iso(now + 60 * DAY), last_used_at: iso(now - DAY / 12) };
+  const times = {
+    project_id: null,
+    shown_at: iso(now - 30 * DAY),
+    expires_at: iso(now + 60 * DAY),
+    last_used_at: iso(now - DAY / 12),
+  };
   const ofAccount = { ...times, parent_id: IDS.account, parent_name: 'orders' };
   return page([
     { ...ofAccount, id: idOf('iss', '901'), kind: 'credential', name: 'dispatch-worker' },
@@ -84,6 +89,12 @@ export const peopleRoutes = [
       invited_by: 'Ruben Aalto',
       expires_at: iso(now + 6 * DAY),
     }),
+    'GET /role-assignments/{assignment}/secrets': (call) => {
+      const { principal } = byId(call.state.access.assignments, call.id);
+      return principal.kind === 'user' ? memberSecrets({ ...call, id: principal.id }) : page([]);
+    },
+    'DELETE /role-assignments/{assignment}': ({ state, id }) =>
+      remove(state.access.assignments, (row) => row.id === id),
     'DELETE /invitations/{invitation}': ({ state, id }) => (byId(state.access.invitations, id).state = 'revoked'),
     'GET /service-accounts/{service_account}/tokens': ({ state, id }) => tokensOf(state, id),
     'POST /service-accounts/{service_account}/tokens': (call) => createToken(call, serviceAccount(call.state, call.id)),

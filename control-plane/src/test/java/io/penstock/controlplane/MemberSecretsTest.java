@@ -40,7 +40,7 @@ class MemberSecretsTest extends ApiTest {
                 .containsExactlyInAnyOrder(
                         "credential file", "password word", "token made", "token rotated", "token overlapping");
 
-        assertThat(owner.delete(member).status()).isEqualTo(204);
+        assertThat(owner.delete(member + "?secrets=keep").status()).isEqualTo(204);
         post(owner, "/v1/issuances/" + file + "/actions/revoke", Map.of());
         owner.delete(made);
         assertThat(secrets(owner, member))

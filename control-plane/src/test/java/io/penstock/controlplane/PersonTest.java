@@ -141,7 +141,8 @@ class PersonTest extends ApiTest {
         PostgresResource.force("insert into signup (id, email, state, link_expires_at, last_sent_at, created_at)"
                 + " values ('sup_" + team.org() + "', '" + email + "', 'verified', now(), now(), now())");
 
-        assertThat(ines.post("/v1/me/actions/delete", Map.of("email", email)).status())
+        assertThat(ines.post("/v1/me/actions/delete", Map.of("email", email, "secrets", "keep"))
+                        .status())
                 .isEqualTo(204);
 
         assertThat(team.api().get(org + "/invitations").raw().body())

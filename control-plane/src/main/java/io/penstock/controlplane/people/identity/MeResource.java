@@ -11,6 +11,7 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Self;
+import io.penstock.controlplane.tenants.access.SecretsChoice;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.problem.ProblemException;
@@ -103,7 +104,13 @@ public class MeResource {
     @Schema(input = true)
     public record MeDelete(
             @Doc("The own address, to confirm.") @NotNull(message = "write your own address to confirm")
-            String email) {}
+            String email,
+
+            @Nullable
+            @Doc(
+                    value = SecretsChoice.DOC,
+                    values = {"revoke", "keep"})
+            String secrets) {}
 
     @GET
     @Self(sso = true, beforeSecondFactor = true)
@@ -148,7 +155,7 @@ public class MeResource {
         if (!who.email().equalsIgnoreCase(Mailboxes.bare(form.email()))) {
             throw ProblemException.invalid("email", "match", "write your own address to confirm");
         }
-        persons.delete(who.withoutSignInRules());
+        persons.delete(who.withoutSignInRules(), SecretsChoice.of(form.secrets()));
         if (session != null) {
             sessions.end(session);
         }

@@ -9,6 +9,7 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.StaffHolds;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.tenants.access.SecretsChoice;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
@@ -142,7 +143,8 @@ public class PersonActions {
     }
 
     public void erase(Principal who) {
-        delete(who);
+        // Staff must not stop a tenant's applications.
+        delete(who, SecretsChoice.KEEP);
         change(
                 who,
                 () -> true,
@@ -152,13 +154,13 @@ public class PersonActions {
     }
 
     /** Also a person's own deletion. It is refused while one of their organisations is held. */
-    void delete(Principal who) {
+    void delete(Principal who, SecretsChoice secrets) {
         for (Organizations.Membership membership : organizations.memberships(who)) {
             if (tenancy.runAs(membership.id(), scope -> holds.isHeld(scope.orgId()))) {
                 throw StaffHolds.refusal(membership.id());
             }
         }
-        persons.delete(who);
+        persons.delete(who, secrets);
         sessions.endAll(who.sub());
     }
 

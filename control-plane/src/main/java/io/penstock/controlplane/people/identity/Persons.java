@@ -7,7 +7,10 @@ import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.tenants.access.MemberSecrets.MemberSecret;
 import io.penstock.controlplane.tenants.access.Members;
+import io.penstock.controlplane.tenants.access.SecretsAtRemoval;
+import io.penstock.controlplane.tenants.access.SecretsChoice;
 import io.penstock.controlplane.tenants.org.Closing;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.support.problem.ErrorCode;
@@ -37,6 +40,7 @@ public class Persons {
     private final Tenancy tenancy;
     private final Organizations organizations;
     private final Members members;
+    private final SecretsAtRemoval removal;
     private final AddressErasure erasure;
     private final Closing closing;
     private final UserDirectory directory;
@@ -51,6 +55,7 @@ public class Persons {
             Tenancy tenancy,
             Organizations organizations,
             Members members,
+            SecretsAtRemoval removal,
             AddressErasure erasure,
             Closing closing,
             UserDirectory directory,
@@ -63,6 +68,7 @@ public class Persons {
         this.tenancy = tenancy;
         this.organizations = organizations;
         this.members = members;
+        this.removal = removal;
         this.erasure = erasure;
         this.closing = closing;
         this.directory = directory;
@@ -77,13 +83,17 @@ public class Persons {
     private record Due(String userId, String sub) {}
 
     /** Refused while an organisation would be left with members but no owner, or with accounts and nobody. */
-    void delete(Principal who) {
+    void delete(Principal who, SecretsChoice choice) {
         List<Organizations.Membership> joined = organizations.memberships(who);
         List<String> ownerless = new ArrayList<>();
         List<String> withAccounts = new ArrayList<>();
         List<String> closingWithSso = new ArrayList<>();
+        List<MemberSecret> secrets = new ArrayList<>();
         for (Organizations.Membership membership : joined) {
             tenancy.onOrganization(who, membership.id(), scope -> {
+                List<MemberSecret> shown = secretsLeftBehind(scope, who);
+                SecretsAtRemoval.requireRights(scope, shown, choice);
+                secrets.addAll(shown);
                 if (members.isLastOwner(scope, who.userId())) {
                     if (members.count(scope) > 1 && !closing.isClosed(scope.orgId())) {
                         ownerless.add(scope.orgId());
@@ -98,8 +108,9 @@ public class Persons {
         }
         refuse(ErrorCode.LAST_OWNER, "Make somebody else owner of these organisations first.", ownerless);
         refuse(ErrorCode.HAS_DEPENDENTS, "Delete the accounts of these organisations first.", withAccounts);
+        SecretsAtRemoval.requireChoice(secrets, choice);
         closingWithSso.forEach(broker::remove);
-        joined.forEach(membership -> tenancy.onOrganization(who, membership.id(), scope -> leave(scope, who)));
+        joined.forEach(membership -> tenancy.onOrganization(who, membership.id(), scope -> leave(scope, who, choice)));
         erasure.elsewhere(who);
         directory.disable(who.sub());
         tenancy.asUser(who, () -> {
@@ -114,7 +125,14 @@ public class Persons {
         }
     }
 
-    private Void leave(Scope scope, Principal who) {
+    /** An organisation that is closed, or closes with its last member, has no applications. */
+    private List<MemberSecret> secretsLeftBehind(Scope scope, Principal who) {
+        boolean ends = members.count(scope) == 1 || closing.isClosed(scope.orgId());
+        return ends ? List.of() : removal.ofMember(scope, who.userId());
+    }
+
+    private Void leave(Scope scope, Principal who, SecretsChoice choice) {
+        removal.settle(scope, who.userId(), who.email(), secretsLeftBehind(scope, who), choice);
         boolean last = members.count(scope) == 1;
         if (last) {
             closing.closeWithoutMail(scope);

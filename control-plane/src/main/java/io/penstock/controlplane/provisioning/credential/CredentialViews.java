@@ -131,7 +131,10 @@ public class CredentialViews {
             Instant issuedAt,
             @Nullable Instant expiresAt,
             @Nullable Instant revokedAt,
-            @Nullable @Doc("When a rotation revokes it.") Instant revokeAt,
+
+            @Nullable @Doc("When a rotation or a member's removal revokes it.")
+            Instant revokeAt,
+
             @Nullable String issueKey,
             @Nullable Instant firstConnectedAt,
             @Nullable Instant lastConnectedAt) {}

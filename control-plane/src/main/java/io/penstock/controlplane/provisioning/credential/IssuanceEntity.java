@@ -5,9 +5,11 @@ import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import org.hibernate.annotations.DynamicUpdate;
 
 /** One JWT that was given out; never the JWT or a seed itself. */
 @Entity
+@DynamicUpdate // Noting a connection must not undo a concurrent revocation.
 @Table(name = "issuance")
 public class IssuanceEntity extends TenantEntity {
     @Column(updatable = false)

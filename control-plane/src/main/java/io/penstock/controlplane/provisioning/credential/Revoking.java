@@ -121,33 +121,36 @@ public class Revoking implements DueHandler {
 
     @Override
     public void run(DueTasks.Task task) {
-        revokeInBackground(task, "system:rotation", "rotated");
+        revokeInBackground(task, List.of(task.ref()), "system:rotation", "rotated");
     }
 
-    /** Revokes the issuance that the task names. */
-    void revokeInBackground(DueTasks.Task task, String actor, String reason) {
+    /** Revokes issuances of the task's account, with an audit event for each of their users. */
+    void revokeInBackground(DueTasks.Task task, List<String> which, String actor, String reason) {
         InTransaction background = new InTransaction() {
             @Override
             public <T> T run(Function<Scope, T> work) {
                 return tenancy.runAs(task.orgId(), work);
             }
         };
-        int revoked = revoke(
-                background,
-                new AccountService.Reason(actor, "credential.revoke", ids.next("req")),
-                task.accountId(),
-                List.of(task.ref()),
-                reason);
-        if (revoked > 0) {
-            background.run(scope -> {
-                IssuanceEntity row = issuances.get(scope, task.ref());
-                audit.success(
-                        scope,
-                        "credential.revoked",
-                        "/v1/users/" + row.userId,
-                        Map.of("user", row.userName, "issuances", 1, "reason", reason));
-                return null;
-            });
-        }
+        Map<String, List<IssuanceEntity>> byUser =
+                background.run(scope -> issuances.list("id in ?1 and state = 'issued'", which)).stream()
+                        .collect(Collectors.groupingBy(row -> row.userId));
+        byUser.forEach((user, rows) -> {
+            AccountService.Reason why = new AccountService.Reason(actor, "credential.revoke", ids.next("req"));
+            int revoked = revoke(
+                    background,
+                    why,
+                    task.accountId(),
+                    rows.stream().map(row -> row.id).toList(),
+                    reason);
+            if (revoked > 0) {
+                Map<String, ?> details =
+                        Map.of("user", rows.getFirst().userName, "issuances", revoked, "reason", reason);
+                background.run(scope -> {
+                    audit.success(scope, "credential.revoked", "/v1/users/" + user, details);
+                    return null;
+                });
+            }
+        });
     }
 }

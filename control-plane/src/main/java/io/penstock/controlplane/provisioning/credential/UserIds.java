@@ -147,7 +147,8 @@ public class UserIds implements DueHandler {
                     return collision(user, withCapitals(issuance.tags == null ? user.tags : issuance.tags));
                 }));
         if (collision.isPresent()) {
-            revoking.revokeInBackground(task, "system:upgrade", "its id differs only in case from another user's");
+            revoking.revokeInBackground(
+                    task, List.of(task.ref()), "system:upgrade", "its id differs only in case from another user's");
         }
     }
 }

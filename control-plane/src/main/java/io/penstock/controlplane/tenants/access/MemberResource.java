@@ -7,8 +7,10 @@ import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.task.ParallelTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
@@ -24,6 +26,7 @@ import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.Map;
@@ -38,6 +41,8 @@ public class MemberResource {
     private final Caller caller;
     private final Members members;
     private final MemberSecrets secrets;
+    private final SecretsAtRemoval removal;
+    private final ParallelTasks tasks;
     private final RoleAssignments roles;
     private final Paging paging;
     private final Commands commands;
@@ -46,12 +51,16 @@ public class MemberResource {
             Caller caller,
             Members members,
             MemberSecrets secrets,
+            SecretsAtRemoval removal,
+            ParallelTasks tasks,
             RoleAssignments roles,
             Paging paging,
             Commands commands) {
         this.caller = caller;
         this.members = members;
         this.secrets = secrets;
+        this.removal = removal;
+        this.tasks = tasks;
         this.roles = roles;
         this.paging = paging;
         this.commands = commands;
@@ -82,18 +91,21 @@ public class MemberResource {
     }
 
     @GET
-    @Requires(Permission.AUDIT_READ)
+    @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Path("/{member}/secrets")
     @Endpoint(
             id = "listMemberSecrets",
             summary = "List the working secrets that a present or former member was shown",
             description = "NATS credentials and passwords that the person issued, and tokens of service accounts that "
-                    + "they made or rotated. Removing the member ends none of them.")
+                    + "they made or rotated. Needs audit:read, except for oneself.")
     public Paging.Page<MemberSecrets.MemberSecret> secrets(
             @PathParam("org") String org, @PathParam("member") String member, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return paging.slice(
-                window, caller.onOrganization(org, scope -> secrets.of(scope, member)), MemberSecrets.MemberSecret::id);
+                window,
+                caller.onOrganization(
+                        org, scope -> secrets.of(unlessSelf(scope, member, Permission.AUDIT_READ), member)),
+                MemberSecrets.MemberSecret::id);
     }
 
     @PATCH
@@ -127,23 +139,37 @@ public class MemberResource {
             id = "removeMember",
             summary = "Remove a member, or leave",
             description = "Needs members:write, except for oneself. Personal tokens of the person in this "
-                    + "organisation end at once. Other secrets stay: see listMemberSecrets.")
+                    + "organisation end at once. `secrets` decides about those of listMemberSecrets.")
     public RestResponse<Object> remove(
-            @PathParam("org") String org, @PathParam("member") String member, @HeaderParam("If-Match") String ifMatch) {
+            @PathParam("org") String org,
+            @PathParam("member") String member,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("secrets")
+                    @Doc(
+                            value = SecretsChoice.DOC,
+                            values = {"revoke", "keep"})
+                    String stated) {
+        SecretsChoice choice = SecretsChoice.of(stated);
         return commands.inOrganization(org, scope -> {
-                    if (!member.equals(scope.principal().userId())
-                            || scope.principal().token() != null) {
-                        scope.require(Permission.MEMBERS_WRITE);
-                    }
+                    unlessSelf(scope, member, Permission.MEMBERS_WRITE);
                     Members.Member before = members.get(scope, member);
                     Etags.check(ifMatch, before.etag());
                     members.remove(scope, member);
+                    removal.settle(scope, member, before.email(), removal.ofMember(scope, member), choice);
                     return Outcome.of(null)
                             .audited(
                                     "member.removed",
                                     "/v1/orgs/" + scope.orgId() + "/members/" + member,
                                     Map.of("email", before.email()));
                 })
+                .afterCommit(_ -> tasks.wake())
                 .noContent();
+    }
+
+    /** Requires the permission, unless the member calls from their own session. */
+    private static Scope unlessSelf(Scope scope, String member, Permission permission) {
+        boolean self =
+                member.equals(scope.principal().userId()) && scope.principal().token() == null;
+        return self ? scope : scope.require(permission);
     }
 }

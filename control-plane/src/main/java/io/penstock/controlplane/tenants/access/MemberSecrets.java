@@ -25,12 +25,12 @@ public class MemberSecrets {
               where org_id = ?1 and actor_id = ?2 and result = 'success'
                 and action in ('credential.issued', 'token.created', 'token.rotated'))
             select i.id, case i.format when 'password' then 'password' else 'credential' end,
-              u.name, a.id, a.name, e.time, i.expires_at, i.last_connected_at
+              u.name, a.id, a.name, e.time, i.expires_at, i.last_connected_at, a.project_id
             from shown e join issuance i on i.id = cast(e.details as json) ->> 'issuance_id'
               join broker_user u on u.id = i.user_id join account a on a.id = i.account_id
             where e.action = 'credential.issued' and i.state = 'issued' and i.expires_at > ?3
             union all
-            select t.id, 'token', t.name, o.id, o.name, max(e.time), t.expires_at, t.last_used_at
+            select t.id, 'token', t.name, o.id, o.name, max(e.time), t.expires_at, t.last_used_at, o.project_id
             from shown e join api_token t on e.resource = '/v1/tokens/' || t.id join service_account o on o.id = t.owner_id
             where t.org_id = ?1 and t.revoked_at is null and t.expires_at > ?3 and exists (
               select from api_token_secret s
@@ -64,7 +64,10 @@ public class MemberSecrets {
             String parentName,
             @Doc("When the person got it.") Instant shownAt,
             Instant expiresAt,
-            @Nullable Instant lastUsedAt) {}
+            @Nullable Instant lastUsedAt,
+
+            @Nullable @Doc(value = "Null for a token whose service account is not confined to a project.", id = "proj")
+            String projectId) {}
 
     /** By id. Refuses with 404 somebody who never was a member. */
     List<MemberSecret> of(Scope scope, String userId) {
@@ -78,6 +81,10 @@ public class MemberSecrets {
         if (!known) {
             throw ProblemException.notFound();
         }
+        return working(scope, userId);
+    }
+
+    List<MemberSecret> working(Scope scope, String userId) {
         return sql
                 .list(
                         QUERY,
@@ -89,7 +96,8 @@ public class MemberSecrets {
                                 row.getString(5),
                                 Sql.instant(row, 6),
                                 Sql.instant(row, 7),
-                                Sql.instant(row, 8)),
+                                Sql.instant(row, 8),
+                                row.getString(9)),
                         scope.orgId(),
                         userId,
                         clock.instant())

@@ -8,6 +8,7 @@ import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.task.ParallelTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
@@ -56,6 +57,8 @@ public class RoleAssignmentResource {
     private final ServiceAccountRepository serviceAccounts;
     private final ProjectRepository projects;
     private final PrincipalNames names;
+    private final SecretsAtRemoval removal;
+    private final ParallelTasks tasks;
     private final Paging paging;
     private final Commands commands;
 
@@ -66,6 +69,8 @@ public class RoleAssignmentResource {
             ServiceAccountRepository serviceAccounts,
             ProjectRepository projects,
             PrincipalNames names,
+            SecretsAtRemoval removal,
+            ParallelTasks tasks,
             Paging paging,
             Commands commands) {
         this.caller = caller;
@@ -74,6 +79,8 @@ public class RoleAssignmentResource {
         this.serviceAccounts = serviceAccounts;
         this.projects = projects;
         this.names = names;
+        this.removal = removal;
+        this.tasks = tasks;
         this.paging = paging;
         this.commands = commands;
     }
@@ -168,17 +175,49 @@ public class RoleAssignmentResource {
         return Etags.ok(found);
     }
 
+    @GET
+    @Requires(Permission.MEMBERS_WRITE)
+    @Path("/role-assignments/{assignment}/secrets")
+    @Endpoint(
+            id = "listRoleAssignmentSecrets",
+            summary = "List the working secrets that taking a role away concerns",
+            description =
+                    "Empty unless it is a person's last role in its project, or in the whole organisation. Then those "
+                            + "of listMemberSecrets there that the person's other roles could not make.")
+    public Paging.Page<MemberSecrets.MemberSecret> secrets(@PathParam("assignment") String id, @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        return paging.slice(
+                window,
+                caller.onResource(id, scope -> removal.ofRole(scope, rows.get(scope, id))),
+                MemberSecrets.MemberSecret::id);
+    }
+
     @DELETE
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/role-assignments/{assignment}")
-    @Endpoint(id = "deleteRoleAssignment", summary = "Take a role away")
-    public RestResponse<Object> delete(@PathParam("assignment") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(
+            id = "deleteRoleAssignment",
+            summary = "Take a role away",
+            description = "`secrets` decides about those of listRoleAssignmentSecrets.")
+    public RestResponse<Object> delete(
+            @PathParam("assignment") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("secrets")
+                    @Doc(
+                            value = SecretsChoice.DOC,
+                            values = {"revoke", "keep"})
+                    String stated) {
+        SecretsChoice choice = SecretsChoice.of(stated);
         return commands.inTransaction(id, scope -> {
                     RoleAssignmentEntity row = rows.get(scope, id);
                     Etags.check(ifMatch, row.etag());
                     roles.take(scope, row);
+                    String name =
+                            views(scope, List.of(row)).getFirst().principal().name();
+                    removal.settle(scope, row.principalId, name, removal.ofRole(scope, row), choice);
                     return Outcome.of(null);
                 })
+                .afterCommit(_ -> tasks.wake())
                 .noContent();
     }
 

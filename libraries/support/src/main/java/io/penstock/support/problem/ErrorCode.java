@@ -48,6 +48,8 @@ public enum ErrorCode implements ProblemCode {
     HAS_DEPENDENTS(409, "Something still depends on it"),
     /** The organisation would be left without an owner. */
     LAST_OWNER(409, "The organisation needs an owner"),
+    /** A removal does not say whether to revoke or keep the secrets that the person was shown. */
+    SECRETS_UNDECIDED(409, "Say whether to revoke or keep the person's secrets"),
     /** Deletion is switched off for it. */
     DELETION_PROTECTED(409, "It is protected from deletion"),
     /** The limit would be lower than what is in use. */

@@ -1,0 +1,215 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingAccountService;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each way to remove a person must say whether to revoke or keep the secrets that they were shown. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
+class SecretsAtRemovalTest extends ApiTest {
+    enum Removal {
+        BY_OWNER,
+        LAST_ROLE,
+        LEAVING,
+        OWN_DELETION
+    }
+
+    private Tenant tenant;
+    private ApiClient owner;
+    private String org;
+    private ApiClient person;
+    private String personId;
+    private JsonNode credential;
+    private ApiClient pipeline;
+
+    @BeforeEach
+    void anAdminWasShownThreeSecrets() {
+        tenant = Tenant.signedUp(base, "removal");
+        owner = tenant.api();
+        org = "/v1/orgs/" + tenant.org();
+        person = tenant.join(base, "admin", null);
+        personId = person.get("/v1/me").text("user.id");
+        credential = issue(person, Map.of("name", "file"));
+        issue(person, Map.of("name", "word", "format", "password"));
+        String account =
+                post(owner, org + "/service-accounts", Map.of("name", "ci")).text("id");
+        Map<String, Object> token = Map.of("name", "deploy", "scopes", List.of("*:read"));
+        pipeline = ApiClient.withToken(
+                base,
+                post(person, "/v1/service-accounts/" + account + "/tokens", token)
+                        .text("secret"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void isRefusedWithoutAChoiceAndKeepsThemOnRequest(Removal removal) {
+        Answer refused = remove(removal, null);
+
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.code()).isEqualTo("secrets_undecided");
+        assertThat(refused.text("detail")).contains("3 secrets", "`revoke`", "`keep`");
+        assertThat(refused.body().at("/params/names"))
+                .map(JsonNode::asText)
+                .containsExactlyInAnyOrder("file", "word", "deploy");
+        assertThat(owner.get(member()).text("role")).isEqualTo("admin");
+
+        assertThat(remove(removal, "keep").status()).isEqualTo(204);
+        assertThat(names(member())).hasSize(3);
+        assertThat(owner.get(issuance(credential)).body().path("revoke_at").isTextual())
+                .isFalse();
+        assertThat(pipeline.get("/v1/principal").status()).isEqualTo(200);
+        assertThat(audited()).contains("member.secrets_kept");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void revokesOnlyThePersonsSecrets(Removal removal) {
+        JsonNode owners = issue(owner, Map.of("name", "owners"));
+
+        assertThat(remove(removal, "revoke").status()).isEqualTo(204);
+
+        assertThat(pipeline.get("/v1/principal").status()).isEqualTo(401);
+        awaitAllRevoked();
+        assertThat(bean(TestingAccountService.class).revoked())
+                .contains(key(credential))
+                .doesNotContain(key(owners));
+        assertThat(audited()).contains("member.secrets_revoked");
+    }
+
+    @Test
+    void removesAtOnceAndRevokesLaterWhileAccountServiceIsDown() {
+        TestingAccountService accounts = bean(TestingAccountService.class);
+        accounts.down(true);
+        try {
+            assertThat(remove(Removal.BY_OWNER, "revoke").status()).isEqualTo(204);
+            assertThat(names(member())).containsExactlyInAnyOrder("file", "word");
+        } finally {
+            accounts.down(false);
+        }
+        awaitAllRevoked();
+    }
+
+    @Test
+    void aRoleConcernsOnlyWhatThePersonCouldNoLongerMake() {
+        String admin = role();
+        String developer = give("developer", tenant.project());
+        assertThat(names(developer)).isEmpty();
+        assertThat(names(admin)).containsExactly("deploy");
+
+        give("viewer", null);
+        assertThat(owner.delete(admin).status()).isEqualTo(204);
+        String elsewhere = give(
+                "developer",
+                post(owner, org + "/projects", Map.of("name", "other")).text("id"));
+        assertThat(owner.delete(elsewhere).status()).isEqualTo(204);
+
+        assertThat(owner.delete(developer).text("params.secrets")).isEqualTo("2");
+        assertThat(owner.delete(developer + "?secrets=revoke").status()).isEqualTo(204);
+        Await.until(Duration.ofSeconds(60), () -> names(member()).equals(List.of("deploy")) ? true : null);
+    }
+
+    @Test
+    void revokesNothingThatTheCallerMayNotRevoke() {
+        owner.patch(member(), Map.of("role", "viewer"));
+
+        assertThat(person.get(member() + "/secrets").body().path("data")).hasSize(3);
+        assertThat(remove(Removal.LEAVING, "revoke").code()).isEqualTo("permission_denied");
+        assertThat(remove(Removal.OWN_DELETION, "revoke").code()).isEqualTo("permission_denied");
+        assertThat(remove(Removal.BY_OWNER, "Yes").body().toString()).contains("revoke or keep");
+        assertThat(owner.get(member()).status()).isEqualTo(200);
+        assertThat(pipeline.get("/v1/principal").status()).isEqualTo(200);
+    }
+
+    private Answer remove(Removal removal, String secrets) {
+        String query = secrets == null ? "" : "?secrets=" + secrets;
+        return switch (removal) {
+            case BY_OWNER -> owner.unchecked("DELETE", member() + query, null, Map.of());
+            case LAST_ROLE -> owner.delete(role() + query);
+            case LEAVING -> person.delete(member() + query);
+            case OWN_DELETION -> {
+                deleteOwnAccount();
+                Map<String, String> body =
+                        new HashMap<>(Map.of("email", person.get("/v1/me").text("user.email")));
+                body.put("secrets", secrets);
+                yield person.post("/v1/me/actions/delete", body);
+            }
+        };
+    }
+
+    /** The account of a person's first organisation would stop their deletion. */
+    private void deleteOwnAccount() {
+        Answer me = Await.until(Duration.ofSeconds(60), () -> {
+            Answer now = person.get("/v1/me");
+            return now.text("onboarding.bootstrap.state").equals("ready") ? now : null;
+        });
+        person.delete("/v1/accounts/" + me.text("onboarding.bootstrap.account_id"), "If-Match", "*");
+    }
+
+    private String member() {
+        return org + "/members/" + personId;
+    }
+
+    private String role() {
+        return "/v1/role-assignments/"
+                + owner.get(org + "/role-assignments?filter[principal]=" + personId)
+                        .text("data.0.id");
+    }
+
+    private String give(String role, String project) {
+        Map<String, String> body = new HashMap<>(Map.of("principal_id", personId, "role", role));
+        body.put("project_id", project);
+        return "/v1/role-assignments/"
+                + post(owner, org + "/role-assignments", body).text("id");
+    }
+
+    private void awaitAllRevoked() {
+        Await.until(Duration.ofSeconds(60), () -> names(member()).isEmpty() ? true : null);
+    }
+
+    private List<String> names(String memberOrRole) {
+        Answer listed = owner.get(memberOrRole + "/secrets");
+        assertThat(listed.status()).isEqualTo(200);
+        return listed.body().path("data").findValuesAsText("name");
+    }
+
+    private List<String> audited() {
+        return owner.get(org + "/audit-events").body().path("data").findValuesAsText("action");
+    }
+
+    private JsonNode issue(ApiClient who, Map<String, String> form) {
+        return post(who, tenant.accountPath() + "/credentials", form).body().path("issuance");
+    }
+
+    private static String issuance(JsonNode issued) {
+        return "/v1/issuances/" + issued.get("id").asText();
+    }
+
+    private static String key(JsonNode issued) {
+        return issued.get("user_public_key").asText();
+    }
+
+    private static Answer post(ApiClient who, String path, Object body) {
+        Answer answer =
+                who.post(path, body, "Idempotency-Key", UUID.randomUUID().toString());
+        assertThat(answer.status()).as("%s: %s", path, answer.body()).isEqualTo(201);
+        return answer;
+    }
+}
