@@ -222,17 +222,10 @@ class ArchiveLimitsTest {
     }
 
     @Test
-    void aClusterArchivesOnceUpgradedAndEveryNodeCountsTheBytesOnce() {
+    void everyNodeCountsTheArchivedBytesOnce() {
         TestingMembers cluster = new TestingMembers(1, 3, 3, "");
-        cluster.nodes.version("n3", 4);
         cluster.awaitGroups(3);
         String settings = "\"max_bytes\":1000000000000000,\"metadata\":{\"penstock.local_bytes\":\"1KiB\"}";
-        refused(cluster.create("S", 3, settings), 10052, "every server of the cluster is upgraded");
-
-        cluster.crash("n3", false);
-        cluster.nodes.version("n3", 5);
-        cluster.restart("n3");
-        cluster.nodes.run(20 * SECOND);
         cluster.limit(plan(100_000, 1_000_000));
         assertThat(error(cluster.create("S", 3, settings))).isZero();
         for (int i = 0; i < 40; i++) {

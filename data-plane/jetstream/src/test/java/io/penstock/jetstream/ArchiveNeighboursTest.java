@@ -52,17 +52,6 @@ class ArchiveNeighboursTest {
         assertThat(ArchiveContents.readable(moved)).hasSize(15);
     }
 
-    /** A metadata leader of the last release accepts any metadata. */
-    @Test
-    void anAllowanceStopsNoPublisherWhileTheClusterCannotArchive() {
-        nodes.ofLastRelease.add(nodes.follower());
-        nodes.create("S", Stored.json("'metadata':{'penstock.local_bytes':'1024'}"));
-
-        publish("S", 1, 12);
-
-        assertThat(nodes.objects.names()).isEmpty();
-    }
-
     @Test
     void theProbeOfAGroupDoesNotWaitBehindOneAccountsUploads() {
         List<String> names = List.of("A", "B", "C", "D");

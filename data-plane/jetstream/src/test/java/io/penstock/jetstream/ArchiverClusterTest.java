@@ -116,17 +116,6 @@ class ArchiverClusterTest {
     }
 
     @Test
-    void nothingIsArchivedBeforeTheClusterIsUpgraded() {
-        nodes.ofLastRelease.add(nodes.follower());
-        create();
-        nodes.cluster.run(6 * SECOND);
-        assertThat(replicas()).noneMatch(replica -> replica.archive().exists());
-        nodes.ofLastRelease.clear();
-        nodes.cluster.run(3 * SECOND);
-        assertThat(archived()).isEqualTo(25);
-    }
-
-    @Test
     void neitherAMoveNorADeletionWhoseLeaderDiesLeavesAnObject() throws IOException {
         create();
         nodes.runWithCheckpoints(7);

@@ -263,18 +263,4 @@ class BalancingTest {
         assertThat(replicas(cluster.info("S0"))).hasSize(3);
         assertNothingLost();
     }
-
-    @Test
-    void waitsForTheLastUpgradeWhileDrainsStillWork() {
-        cluster = new TestingMembers(8, 4, 4, "");
-        cluster.nodes.version("n3", 3);
-        cluster.awaitGroups(4);
-        create(4, 3);
-        assertThat(status().state()).isEqualTo("upgrading");
-        assertThat(ask("PAUSE", "").at("/error/description").asText()).contains("once all nodes are upgraded");
-        ask("DRAIN", "n2");
-        writeFor(30);
-        assertThat(cluster.members.get("n2").host.groups()).isEmpty();
-        assertNothingLost();
-    }
 }

@@ -11,7 +11,6 @@ import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.MessageExpiry;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
@@ -226,20 +225,5 @@ class ChangedSettingsTest {
 
         put(narrow);
         assertThat(payloads(worker.stored("dead"))).containsExactly("m1");
-    }
-
-    @Test
-    void noReplicaReadsStoredTtlsWhileANodeRunsTheLastRelease() {
-        TestingSimCluster nodes = new TestingSimCluster(1);
-        nodes.create("S", "");
-        nodes.publish("S", "m", "id");
-        nodes.ofLastRelease.add("n3");
-        StreamConfig config = nodes.assignments.streams.get("S").config();
-
-        nodes.assign("S", config.toBuilder().allowMsgTtl(true).build(), TestingSimCluster.GROUP, "");
-        nodes.cluster.runUntil(() -> nodes.stream("S").machine().config().allowMsgTtl(), SECOND);
-
-        assertThat(MessageExpiry.indexOf(nodes.stream("S").machine()).firstUnread())
-                .isZero();
     }
 }

@@ -8,7 +8,6 @@ import static io.penstock.jetstream.WrongClockTest.lastTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.consensus.TestingCluster;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -180,45 +179,5 @@ class ClusterClockTest {
         cluster.store("S.x");
         assertThat(lastTime(cluster.info("S"))).isEqualTo(last + 1);
         assertThat(messages("S")).isEqualTo(3);
-    }
-
-    @Test
-    void aLogThatAnEarlierReleaseLeftInTheFutureExpiresNothingEarlyAndRecoversAfterTheUpgrade() {
-        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version() - 1);
-        nodes.loss(0);
-        cluster.awaitGroups(3);
-        create("S", 3, 20 * SECOND);
-        String group = group("S");
-        lead(group, "n3");
-        cluster.store("S.x");
-        nodes.setWallClockWrong("n3", DAY);
-        assertThat(Answers.error(cluster.createConsumer("S", "c", ""))).isZero();
-        nodes.setWallClockWrong("n3", 0);
-        lead(group, "n1");
-        nodes.run(20 * SECOND);
-        assertThat(messages("S")).as("a tick would carry the future time").isOne();
-
-        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version());
-        nodes.run(5 * SECOND);
-        assertThat(messages("S")).isZero();
-        assertThat(publishedWrongBy("S")).isZero();
-        nodes.run(SECOND);
-        assertThat(cluster.members.values().stream()
-                        .flatMap(member -> member.host.groups().stream())
-                        .filter(replica -> replica.name().equals(group))
-                        .map(replica -> replica.streams().stateHash())
-                        .distinct())
-                .hasSize(1);
-    }
-
-    @Test
-    void aNodeAmongOlderReleasesTrustsItsOwnClock() {
-        nodes.version("n2", ClusterFeature.CLOCK_CHECKS.version() - 1);
-        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version() - 1);
-        start();
-        create("SOLO", 1, SECOND);
-        cluster.store("SOLO.x");
-        nodes.run(2 * SECOND);
-        assertThat(messages("SOLO")).isZero();
     }
 }

@@ -9,7 +9,6 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.api.cluster.ClusterChanges;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
-import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.RequestRouter;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -165,11 +164,9 @@ class ClusterLoopsTest {
         assertThat(cluster.api("INFO", "").path("storage").asLong()).isEqualTo(stored);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void accountInfoIsFreshWhateverTheLinkVersion(int version) {
+    @Test
+    void accountInfoIsFresh() {
         form(1);
-        cluster.members.keySet().forEach(node -> cluster.nodes.version(node, version));
         nineStreams("n1");
         for (int i = 0; i < 9; i++) {
             cluster.store("S" + i + ".x");
@@ -191,27 +188,6 @@ class ClusterLoopsTest {
         cluster.crash(founder, false);
         cluster.restart(founder);
         assertThat(cluster.info("S").at("/cluster/replicas")).hasSize(1);
-    }
-
-    @Test
-    void aGroupIsUpToDateOnlyWhileAllItsReplicasAreLinkedWithThisVersion() {
-        form(1);
-        create("S", 3, "");
-        GroupContext group = cluster.members
-                .get("n1")
-                .host
-                .hosts()
-                .groups()
-                .replicas()
-                .iterator()
-                .next()
-                .context();
-        assertThat(group.replicasUpToDate()).isTrue();
-        cluster.nodes.version("n3", 1);
-        assertThat(group.replicasUpToDate()).isFalse();
-        cluster.nodes.version("n3", 2);
-        cluster.crash("n2", false);
-        assertThat(group.replicasUpToDate()).isFalse();
     }
 
     @Test

@@ -83,19 +83,6 @@ class ClusterSourcingTest {
     }
 
     @Test
-    void refusesWhatAnOlderNodeCannotApply() {
-        cluster.nodes.version("n3", 2);
-        cluster.awaitGroups(3);
-        for (String more :
-                List.of("'sources':[{'name':'O'}]", "'allow_msg_counter':true", "'allow_msg_schedules':true")) {
-            assertThat(cluster.create("X", 3, json(more))
-                            .at("/error/description")
-                            .asText())
-                    .endsWith("not supported until every server of the cluster is upgraded");
-        }
-    }
-
-    @Test
     void anOriginThatChangesToInterestWaitsForItsMirror() {
         cluster.awaitGroups(3);
         cluster.create("O", 3, "");
@@ -150,16 +137,5 @@ class ClusterSourcingTest {
         cluster.publish("O.a", "1", "1");
         cluster.nodes.run(5 * SECOND);
         assertThat(cluster.info("M").at("/state/messages").asInt()).isOne();
-    }
-
-    @Test
-    void refusesAFailoverMirrorWhileANodeRunsThePreviousRelease() {
-        cluster.nodes.version("n3", 9);
-        cluster.awaitGroups(3);
-        String mirror = json("{'name':'M','mirror':{'name':'O'},'metadata':{'penstock.failover':'true'}}");
-        assertThat(cluster.api("STREAM.CREATE.M", mirror)
-                        .at("/error/description")
-                        .asText())
-                .contains("failover mirrors need all servers");
     }
 }

@@ -1,22 +1,25 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.VersionRange;
-import io.penstock.storage.segment.ChunkTable;
+import io.penstock.schema.Binding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metadata records when all nodes run this release. In virtual time. */
 class ClusterVersionTest {
+    private static final int NEWEST = VersionRange.SUPPORTED.highest();
+
     private final TestingMembers cluster = new TestingMembers(1, 3, 4, "");
 
     private List<Boolean> upToDate() {
         return cluster.members.values().stream()
-                .map(member -> member.host.hosts().control().assignments().supports(ClusterFeature.CLUSTER_VERSION))
+                .map(member -> member.cluster.reports().clusterVersion() == NEWEST)
                 .toList();
     }
 
@@ -32,7 +35,7 @@ class ClusterVersionTest {
 
     @Test
     void theVersionRisesOnlyOnceTheLastNodeIsUpgradedAndStaysWhileNodesAreDown() {
-        cluster.nodes.version("n3", 2);
+        cluster.nodes.version("n3", NEWEST - 1);
         cluster.awaitGroups(3);
         assertThat(upToDate()).containsOnly(false);
 
@@ -40,7 +43,7 @@ class ClusterVersionTest {
         cluster.nodes.run(20 * SECOND);
         assertThat(upToDate()).containsOnly(false);
 
-        cluster.nodes.version("n3", 3);
+        cluster.nodes.version("n3", NEWEST);
         cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
         assertThat(upToDate()).containsOnly(true);
@@ -51,28 +54,30 @@ class ClusterVersionTest {
         assertThat(upToDate()).containsExactly(true, true);
     }
 
-    @Test
-    void manifestsAreWrittenInChunksOnlyFromVersionFourOn() {
-        cluster.nodes.version("n3", 3);
+    /** All nodes were stopped for the upgrade, and one has not come back, so the recorded version stays. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 8, 16})
+    void anOldRecordedVersionHoldsNoFeatureBack(int recorded) {
+        cluster.nodes.version("n3", recorded);
         cluster.awaitGroups(3);
         cluster.create("S", 3, "");
-        assertThat(writesChunks("before")).isFalse();
-
-        List.of("n1", "n2", "n3").forEach(node -> cluster.nodes.version(node, 4));
+        cluster.store("S.before");
+        List.of("n1", "n2", "n3").forEach(node -> cluster.crash(node, true));
+        List.of("n1", "n2").forEach(cluster::restart);
         cluster.nodes.run(20 * SECOND);
-        assertThat(writesChunks("after")).isTrue();
-    }
 
-    private boolean writesChunks(String id) {
-        JsonNode info = cluster.info("S");
-        String subject = info.at("/config/subjects/0").asText().replaceAll("[*>]", "a");
-        assertThat(cluster.publish(subject, "x", id.repeat(100)).path("seq").asLong())
-                .isPositive();
-        cluster.nodes.run(SECOND);
-        cluster.checkpoint("n1", info.at("/cluster/raft_group").asText());
-        cluster.nodes.run(SECOND);
-        return cluster.disks.get("n1").files().stream()
-                .anyMatch(file -> ChunkTable.isChunkFile(file.getFileName().toString()));
+        assertThat(error(cluster.api(
+                        "STREAM.SCHEMAS.SET.S",
+                        TestingSchemas.request(1, "S.n", Binding.Mode.REJECT, "{'type':'integer'}"))))
+                .isZero();
+        assertThat(cluster.store("S.after")).isZero();
+        List.of("n1", "n2").forEach(node -> cluster.crash(node, true));
+        List.of("n1", "n2").forEach(cluster::restart);
+        cluster.nodes.run(20 * SECOND);
+
+        assertThat(cluster.metaLeader().cluster.reports().clusterVersion()).isEqualTo(recorded);
+        assertThat(cluster.info("S").at("/state/messages").asLong()).isEqualTo(2);
+        assertThat(error(cluster.publish("S.n", "x", "1"))).isEqualTo(19001);
     }
 
     @Test
@@ -80,12 +85,12 @@ class ClusterVersionTest {
         cluster.awaitGroups(3);
         assertThat(upToDate()).containsOnly(true);
 
-        cluster.nodes.version("n4", 2);
+        cluster.nodes.version("n4", NEWEST - 1);
         cluster.restart("n4");
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isFalse();
 
-        cluster.nodes.version("n4", VersionRange.SUPPORTED.highest());
+        cluster.nodes.version("n4", NEWEST);
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isTrue();
     }

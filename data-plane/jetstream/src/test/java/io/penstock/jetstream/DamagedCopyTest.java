@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.consensus.Checkpointed;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.TestingSimCluster.Node;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupName;
@@ -36,8 +35,6 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage that nobody has noticed yet does not spread with copies; where no replica is sound, all else goes on. */
 class DamagedCopyTest {
@@ -184,10 +181,8 @@ class DamagedCopyTest {
                 background));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRepairFetchesALargeFileFromTheLeaderInPieces(boolean upgraded) throws InterruptedException {
-        nodes.clusterVersion = upgraded ? Integer.MAX_VALUE : ClusterFeature.STATE_PARTS.version() - 1;
+    @Test
+    void aRepairFetchesALargeFileFromTheLeaderInPieces() throws InterruptedException {
         String large = payload(published + 1) + "0123456".repeat(320_000);
         nodes.publish("s.1", large, "large");
         checkpoint();

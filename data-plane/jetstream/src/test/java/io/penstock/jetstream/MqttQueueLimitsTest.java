@@ -9,7 +9,6 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.TopicSubscription;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.state.StreamMachine;
@@ -239,9 +238,8 @@ class MqttQueueLimitsTest {
     }
 
     @Test
-    void aFullAccountRefusesInsteadOfDroppingUntilEveryNodeKnowsTheDiscardRecord() {
+    void aFullAccountDropsTheOldestMessagesInACluster() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.nodes.version("n3", ClusterFeature.MQTT.version());
         cluster.awaitGroups(3);
         var hosts = cluster.members.get("n1").host.hosts();
         leave(new TestingAttachment(hosts, cluster.nodes::run, "absent"));
@@ -249,14 +247,6 @@ class MqttQueueLimitsTest {
         fill(60);
         cluster.create("S", 3, "\"max_bytes\":120000");
         cluster.limit(storage(480_000, true));
-        cluster.nodes.run(5 * SECOND);
-
-        assertThat(publish("t", KILOBYTE, 1)).isNull();
-        assertThat(leader(cluster).machine().store().state().messages()).isEqualTo(60);
-
-        cluster.crash("n3", false);
-        cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
-        cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
 
         assertThat(leader(cluster).machine().store().bytes()).isBetween(28_000L, 30_000L);
@@ -265,9 +255,8 @@ class MqttQueueLimitsTest {
     }
 
     @Test
-    void filtersThatTheLastReleaseRefusesWaitForEveryNode() {
+    void aSessionTakesFiltersWithSpacesAndOverAHundredOfThem() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.awaitGroups(3);
         var hosts = cluster.members.get("n1").host.hosts();
         List<TopicSubscription> spaced = List.of(new TopicSubscription("a b", 1, false, false, 0));
@@ -275,16 +264,6 @@ class MqttQueueLimitsTest {
                 .mapToObj(i -> new TopicSubscription("t/" + i, 1, false, false, 0))
                 .toList();
         TestingAttachment hub = new TestingAttachment(hosts, cluster.nodes::run, "hub");
-        assertThat(hub.subscribe(spaced)).isInstanceOf(Result.Failed.class);
-        assertThat(hub.subscribe(many)).isInstanceOf(Result.Failed.class);
-        assertThat(hub.subscribe(many.subList(0, 100))).isEqualTo(new Result.Done<>(0L));
-
-        cluster.crash("n3", false);
-        cluster.nodes.version("n3", ClusterFeature.MQTT_CHANGES.version());
-        cluster.restart("n3");
-        cluster.nodes.run(20 * SECOND);
-
-        hub = new TestingAttachment(hosts, cluster.nodes::run, "hub");
         assertThat(hub.subscribe(spaced)).isInstanceOf(Result.Done.class);
         assertThat(hub.subscribe(many)).isInstanceOf(Result.Done.class);
     }

@@ -11,7 +11,6 @@ import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
@@ -136,18 +135,9 @@ class MqttRefusalsTest {
     }
 
     @Test
-    void lettersAndUserKeysBeginOnceEveryNodeKnowsThemAndOutliveTheirLeader() {
+    void lettersAndUserKeysOutliveTheirLeader() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.awaitGroups(3);
-        keep(connect(cluster, "n1"), "device");
-        assertThat(leader(cluster)).isNull();
-        assertThat(userKey(cluster)).isEmpty();
-
-        cluster.crash("n3", false);
-        cluster.nodes.version("n3", ClusterFeature.MQTT_DEAD_LETTERS.version());
-        cluster.restart("n3");
-        cluster.nodes.run(20 * SECOND);
         keep(connect(cluster, "n1"), "device");
         String first = leader(cluster).group().options().serverName();
         cluster.crash(first, true);

@@ -4,12 +4,10 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,24 +133,6 @@ class PlannedTransferTest {
         runMillis(2200);
         assertThat(client.pauses.any()).isFalse();
         assertThat(cluster.leader("S")).isNotEqualTo(first);
-    }
-
-    @Test
-    void aHoldGoesOnWhileNoLeaderAnnouncesItself() {
-        cluster.members.keySet().forEach(node -> cluster.nodes.version(node, ClusterFeature.RESENDS.version() - 1));
-        cluster.nodes.run(5 * SECOND);
-        LongSupplier holding = () -> cluster.members.values().stream()
-                .filter(member -> member.traffic.pauses.any())
-                .count();
-        send(STEP_DOWN, "");
-        client.read();
-        cluster.nodes.runUntil(() -> holding.getAsLong() == 3, SECOND);
-        cluster.crash(first, false);
-
-        runMillis(3500);
-        assertThat(holding.getAsLong()).as("all but the new leader").isOne();
-        runMillis(1000);
-        assertThat(holding.getAsLong()).isZero();
     }
 
     @Test

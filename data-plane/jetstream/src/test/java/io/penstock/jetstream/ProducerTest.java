@@ -105,14 +105,9 @@ class ProducerTest {
     }
 
     @Test
-    void needsAnUpgradedClusterAndSurvivesForwardingInAMove() {
+    void survivesForwardingInAMove() {
         TestingSimCluster nodes = new TestingSimCluster(11);
         nodes.create("S", Stored.json("'subjects':['S']"));
-        nodes.ofLastRelease.add("n3");
-        assertThat(error(TestingSimNode.json(nodes.request(SECOND, "S", "x", headers("a", 1, 0)))))
-                .isEqualTo(19008);
-        assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isFalse();
-        nodes.ofLastRelease.clear();
         assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isTrue();
 
         nodes.move("S", TestingSimCluster.OTHER);

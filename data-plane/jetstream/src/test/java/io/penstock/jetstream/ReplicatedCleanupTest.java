@@ -49,13 +49,4 @@ class ReplicatedCleanupTest {
                 .extracting(node -> node.engine.streams().stateHash())
                 .containsOnly(nodes.leader().engine.streams().stateHash());
     }
-
-    @Test
-    void withAReplicaOfTheLastReleaseOneRecordRemovesAll() {
-        nodes.ofLastRelease.add(nodes.follower());
-
-        deleteUntilTheFirstRemoval();
-
-        assertThat(messages()).isEqualTo(4_000);
-    }
 }

@@ -37,9 +37,8 @@ class RestoredInterestClusterTest {
     @TempDir
     private Path staging;
 
-    private void start(int version) {
+    private void start() {
         cluster.staging = staging;
-        cluster.nodes.version("n3", version);
         for (String node : List.of("n1", "n2", "n3")) {
             cluster.crash(node, false);
             cluster.restart(node);
@@ -105,44 +104,34 @@ class RestoredInterestClusterTest {
                 .toList();
     }
 
-    private void assertFirstMessageStays(boolean listed) {
+    private void assertFirstMessageStays() {
         assertThat(replicas()).hasSize(3).allSatisfy(stream -> {
             assertThat(Stored.messages(stream.store())).map(Stored::payload).containsExactly("1");
-            assertThat(stream.features().has(StateKind.UNCLAIMED)).isEqualTo(listed);
-            assertThat(stream.consumers()).hasSize(listed ? 0 : 1);
+            assertThat(stream.features().has(StateKind.UNCLAIMED)).isTrue();
+            assertThat(stream.consumers()).isEmpty();
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"10,false", "15,false", "16,true"})
-    void belowVersion16TheConsumerKeepsTheMessageInPlaceOfTheList(int version, boolean listed)
-            throws InterruptedException {
-        start(version);
-        restoreAndDeleteOwn("'penstock.restored_from':'snap'");
-        assertFirstMessageStays(listed);
-    }
-
     @Test
-    void anOlderNodeGetsNoListFromASnapshotThatLacksTheConsumer() throws InterruptedException {
-        start(15);
-        unclaimInTheOriginal();
+    void theListKeepsTheMessageOfAConsumerThatWasLeftOut() throws InterruptedException {
+        start();
         restoreAndDeleteOwn("'penstock.restored_from':'snap'");
-        assertThat(replicas()).hasSize(3).noneMatch(stream -> stream.features().has(StateKind.UNCLAIMED));
+        assertFirstMessageStays();
     }
 
     @Test
     void aBackupKeepsTheListAfterAClientHasReplacedTheMetadata() throws InterruptedException {
-        start(16);
+        start();
         unclaimInTheOriginal();
         restoreAndDeleteOwn("");
-        assertFirstMessageStays(true);
+        assertFirstMessageStays();
     }
 
     @ParameterizedTest
     @CsvSource({"1", "3"})
     void aConditionalDeleteAcceptsOnlyTheCreationTimeOfTheRestoredStreamsInfo(int count) throws InterruptedException {
         replicas = count;
-        start(16);
+        start();
         restoreAndDeleteOwn("");
         assertThat(deleteIfCreated("2020-01-01T00:00:00Z")).contains("created again");
         assertThat(deleteIfCreated(cluster.info("S").get("created").asText())).contains("\"success\":true");
@@ -152,7 +141,7 @@ class RestoredInterestClusterTest {
     @Test
     void aRestoredStreamKeepsItsIdentityInAMove() throws InterruptedException {
         replicas = 1;
-        start(17);
+        start();
         restoreAndDeleteOwn("");
         String identity = identity();
 
@@ -178,22 +167,9 @@ class RestoredInterestClusterTest {
         OptionalStateTest.manage(original, "CONSUMER.DELETE.S." + CONNECTOR, "");
     }
 
-    @ParameterizedTest
-    @CsvSource({"10,false", "15,false", "16,true"})
-    void aStandbyTakesCutsOnlyIfAllItsNodesKnowTheList(int version, boolean takesCuts) {
-        TestingSimCluster nodes = new TestingSimCluster(1);
-        nodes.clusterVersion = version;
-        nodes.create("S", json(INTEREST));
-        nodes.create("M", json(TestingFailover.mirrorOf("S")));
-        nodes.cluster.run(3 * SECOND);
-
-        assertThat(nodes.stream("M").machine().features().standby().takesCuts()).isEqualTo(takesCuts);
-    }
-
     @Test
     void aPromotedStandbyHasItsOriginsList() {
         TestingSimCluster nodes = new TestingSimCluster(1);
-        nodes.clusterVersion = 16;
         nodes.create("S", json(INTEREST));
         nodes.settle();
         TestingStates.unclaimEveryThird(nodes.stream("S").machine(), 1);

@@ -6,7 +6,6 @@ import static io.penstock.jetstream.TestingSchemas.integers;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.schema.Binding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,41 +14,16 @@ class SchemaClusterTest {
     private static final String SET = "STREAM.SCHEMAS.SET.S";
 
     @Test
-    void needsClusterVersionSixAndOutlivesTheLeader() {
+    void outlivesTheLeader() {
         TestingMembers cluster = new TestingMembers(1, 3, 3, "");
-        cluster.nodes.version("n3", 5);
         cluster.awaitGroups(3);
         cluster.create("s", 3, "");
-        assertThat(error(cluster.api("STREAM.SCHEMAS.SET.s", integers(1)))).isEqualTo(19008);
-        List.of("n1", "n2", "n3").forEach(node -> cluster.nodes.version(node, 6));
-        cluster.nodes.run(20 * SECOND);
         assertThat(error(cluster.api("STREAM.SCHEMAS.SET.s", integers(1)))).isZero();
         assertThat(error(cluster.api("STREAM.SCHEMAS.GET.none", ""))).isEqualTo(10059);
 
         cluster.crash(cluster.info("s").at("/cluster/leader").asText(), true);
         cluster.nodes.run(20 * SECOND);
         assertThat(error(cluster.publish("s.a", "x", "1"))).isEqualTo(19001);
-    }
-
-    @Test
-    void aSchemaThatOlderNodesCannotCompileWaitsForClusterVersionTen() {
-        TestingMembers cluster = new TestingMembers(1, 3, 3, "");
-        cluster.nodes.version("n3", 8);
-        cluster.awaitGroups(3);
-        cluster.create("s", 3, "");
-        String lookahead = TestingSchemas.request(2, "s.>", Binding.Mode.REJECT, "{'pattern':'^(?!x)'}");
-        assertThat(error(cluster.api("STREAM.SCHEMAS.SET.s", integers(1)))).isZero();
-        assertThat(cluster.api("STREAM.SCHEMAS.SET.s", lookahead).toString())
-                .contains("19008", "n v2 has a pattern with lookaround");
-        assertThat(error(cluster.publish("s.a", json("'y'"), "1"))).isEqualTo(19001);
-
-        List.of("n1", "n2", "n3").forEach(node -> cluster.nodes.version(node, 10));
-        cluster.nodes.run(20 * SECOND);
-        assertThat(error(cluster.api("STREAM.SCHEMAS.SET.s", lookahead))).isZero();
-        assertThat(error(cluster.publish("s.a", json("'y'"), "2"))).isZero();
-        assertThat(error(cluster.publish("s.a", json("'x'"), "3"))).isEqualTo(19001);
-        String letters = TestingSchemas.request(3, "s.>", Binding.Mode.REJECT, "{'pattern':'\\\\p{Letter}'}");
-        assertThat(cluster.api("STREAM.SCHEMAS.SET.s", letters).toString()).contains("19008", "Unicode property");
     }
 
     @Test

@@ -107,15 +107,6 @@ class StatePartsTest {
     }
 
     @Test
-    void usesOneRecordWhileANodeIsOlder() {
-        nodes.ofLastRelease.add("n3");
-        nodes.move("S", OTHER);
-
-        assertArrives(IDS);
-        assertThat(asked).isEmpty();
-    }
-
-    @Test
     void aSlowStateIsEncodedOnceAndNeverJoinedWithAnother() {
         LargeAnswers answers = new LargeAnswers(nodes.cluster.loop("n1"));
         CompletableFuture<byte[]> slow = new CompletableFuture<>();

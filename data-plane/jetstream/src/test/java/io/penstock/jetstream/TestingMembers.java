@@ -212,7 +212,6 @@ final class TestingMembers {
                     SMALL.withArchive(host.options().archive()),
                     metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
-            stores.chunkManifestsWhen(host::mayChunkManifests);
             RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
             HostedGroup group = host.open(name, log, stores, new CheckpointParts() {

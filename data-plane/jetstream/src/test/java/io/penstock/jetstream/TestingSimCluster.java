@@ -132,7 +132,6 @@ final class TestingSimCluster {
                     TestingMembers.SMALL.withArchive(host.options().archive()),
                     damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
-            stores.chunkManifestsWhen(() -> true);
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
             engine = host.open(group, log, stores, new CheckpointParts() {
                 @Override
@@ -280,11 +279,6 @@ final class TestingSimCluster {
     List<String> subjectsOnceMoved;
 
     private int inboxes;
-
-    /** Nodes that the others take for ones of the last release. */
-    final Set<String> ofLastRelease = new HashSet<>();
-
-    int clusterVersion = Integer.MAX_VALUE;
 
     final TestingQuestions questions = new TestingQuestions(this);
 

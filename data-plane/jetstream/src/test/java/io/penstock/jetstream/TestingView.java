@@ -31,17 +31,8 @@ final class TestingView implements Assignments {
     }
 
     @Override
-    public boolean upToDate(String other) {
-        return !nodes.ofLastRelease.contains(other);
-    }
-
-    /** The features that are always missing keep the paths for older nodes under test. */
-    @Override
     public boolean supports(ClusterFeature feature) {
-        return switch (feature) {
-            case CHUNKED_MANIFESTS, FORWARDED_BATCHES, SCHEMA_SYNTAX -> false;
-            default -> nodes.ofLastRelease.isEmpty() && feature.isSupportedBy(nodes.clusterVersion);
-        };
+        return true;
     }
 
     /** Changes come in their order, however late. */

@@ -7,7 +7,6 @@ import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ThreadedGroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.LinkOptions;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.TcpPeerLinks;
@@ -260,12 +259,12 @@ final class ClusterPart implements ClusterJoin {
 
             @Override
             public void silent(String peer) {
-                broker.cluster().doubt(peer, probeMillis(version()));
+                broker.cluster().doubt(peer, ClusterTimeouts.ROUTE_PROBE_MILLIS);
             }
 
             @Override
             public void down(String peer) {
-                broker.cluster().doubt(peer, probeMillis(version()));
+                broker.cluster().doubt(peer, ClusterTimeouts.ROUTE_PROBE_MILLIS);
             }
 
             @Override
@@ -274,13 +273,6 @@ final class ClusterPart implements ClusterJoin {
             }
         });
         node.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
-    }
-
-    /** Routes outlast a pause only if requests are resent. Otherwise a silent leader's interest swallows them meanwhile. */
-    private static long probeMillis(int clusterVersion) {
-        return ClusterFeature.RESENDS.isSupportedBy(clusterVersion)
-                ? ClusterTimeouts.ROUTE_PROBE_MILLIS
-                : ClusterView.PROBE_MILLIS;
     }
 
     void watchHealth(WatchedDisk watched, List<ThreadedGroupLoop> loops) {

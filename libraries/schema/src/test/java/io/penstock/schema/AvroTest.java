@@ -223,8 +223,6 @@ class AvroTest {
     void aNamespaceMayHaveHyphensAndLeadingDigits() {
         Definition schema = avro(record("shop-eu.2024.R", "{'name':'next','type':['null','R']}"));
         assertThat(check(bound(schema), new byte[] {2, 0})).isEqualTo("valid");
-        assertThat(bound(schema).newSyntax()).startsWith("s v1 has a name outside");
-        assertThat(bound(avro(record("shop.R", ""))).newSyntax()).isNull();
     }
 
     @ParameterizedTest
@@ -241,7 +239,6 @@ class AvroTest {
                 .definition();
         assertThat(decode(imported, "02")).isInstanceOf(Decoded.Json.class);
         assertThat(problems(imported, imported)).isEqualTo("none");
-        assertThat(bound(imported).newSyntax()).isNotNull();
     }
 
     @Test
@@ -263,7 +260,6 @@ class AvroTest {
         var schema = bound(events.apply(2), known, Binding.Framing.PLAIN, null);
         assertThat(check(schema, new byte[] {2, 2})).isEqualTo("valid");
         assertThat(check(schema, new byte[] {2, 4})).contains("no such symbol");
-        assertThat(schema.newSyntax()).isNotNull();
         assertThatThrownBy(() -> events.apply(3)).hasMessageContaining("'n.Currency' is defined differently");
         assertThatThrownBy(() -> events.apply(4)).hasMessageContaining("'n.Money' is defined differently");
     }

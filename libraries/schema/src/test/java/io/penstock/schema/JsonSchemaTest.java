@@ -185,12 +185,9 @@ class JsonSchemaTest {
     }
 
     @Test
-    void onlyWhatTheEarlierReleaseRefusedNeedsUpgradedNodes() {
+    void anIdInDefsIsFoundUnderAnEarlierDraft() {
         String module = "'$defs':{'A':{'$id':'A','items':{'$ref':'A'},'type':'array'}},'$ref':'A'}";
         assertThat(check(bound(json("{" + module)), "[[1]]")).contains("at $[0][0]");
-        assertThat(bound(json("{" + module)).newSyntax()).contains("$defs");
-        assertThat(bound(json("{" + DRAFT_2020 + "," + module)).newSyntax()).isNull();
-        assertThat(bound(json("{'pattern':'^(?:a|b)$'}")).newSyntax()).isNull();
     }
 
     @Test

@@ -110,7 +110,6 @@ class PatternTest {
             """)
     void checksLookaroundAndEmoji(String source, String matching, String other) {
         BoundedPattern pattern = compile(source);
-        assertThat(pattern.isBeyondRe2()).isTrue();
         assertThat(pattern.matches(matching, new Budget(1_000))).isTrue();
         assertThat(pattern.matches(other, new Budget(1_000))).isFalse();
     }
@@ -145,7 +144,7 @@ class PatternTest {
     void takesLinearStepsWithoutLookaroundAndEndsWithItsBudgetOtherwise() {
         String text = "a".repeat(10_000) + "!";
         assertThat(compile("^(a+)+$").matches(text, new Budget(text.length()))).isFalse();
-        assertThat(compile("[(?=]\\(?=").isBeyondRe2()).isFalse();
+        assertThat(compile("[(?=]\\(?=").matches("=(=", new Budget(1_000))).isTrue();
         BoundedPattern nested = compile("(?=.*(?=.*(?=.*b)))");
         assertThatThrownBy(() -> nested.matches(text, new Budget(Budget.MESSAGE_STEPS)))
                 .isInstanceOf(Budget.Exhausted.class);
@@ -167,15 +166,14 @@ class PatternTest {
             """)
     void knowsTheUnicodePropertiesOfEcmaScript(String source, String matching, String other) {
         BoundedPattern pattern = compile(source);
-        assertThat(pattern.hasLongPropertyNames()).isTrue();
         assertThat(pattern.matches(matching, new Budget(1_000))).isTrue();
         assertThat(pattern.matches(other, new Budget(1_000))).isFalse();
     }
 
     @Test
     void leavesOtherPropertyNamesToRe2() {
-        assertThat(compile("\\p{Lu}\\p{Greek}\\\\p{Letter}").hasLongPropertyNames())
-                .isFalse();
+        assertThat(compile("\\p{Lu}\\p{Greek}\\\\p{Letter}").matches("Aπ\\p{Letter}", new Budget(1_000)))
+                .isTrue();
         assertThatThrownBy(() -> compile("\\p{Script=Elvish}")).hasMessageContaining("Elvish");
     }
 

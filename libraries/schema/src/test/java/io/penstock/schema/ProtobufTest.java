@@ -93,16 +93,6 @@ class ProtobufTest {
     }
 
     @Test
-    void onlyTheVariantTypeNeedsUpgradedNodes() {
-        assertThat(bound(proto("import 'confluent/type/variant.proto'; message M {}"))
-                        .newSyntax())
-                .isEqualTo("s v1 has an import of confluent/type/variant.proto");
-        assertThat(bound(proto("import 'confluent/type/decimal.proto'; message M {}"))
-                        .newSyntax())
-                .isNull();
-    }
-
-    @Test
     void standardImportsNeedNoReference() {
         Definition schema = proto("""
                 syntax = 'proto3';

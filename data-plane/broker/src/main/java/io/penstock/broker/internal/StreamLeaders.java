@@ -10,9 +10,6 @@ public interface StreamLeaders {
     /** The stream whose leader takes this publish, ack, pull or get, or null if the message needs only ordinary routing. */
     Target find(String account, String subject);
 
-    /** Whether every node knows the mark that keeps a stream from storing an imported publish twice. */
-    boolean resendsImports();
-
     /** The leader of a Raft group in one term. */
     record Leader(String group, String node, long term) {}
 

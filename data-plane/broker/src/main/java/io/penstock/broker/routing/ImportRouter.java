@@ -73,7 +73,7 @@ final class ImportRouter {
         Object imports = importers.version();
         Object streams = leaders.version();
         if (plan.takers == null || plan.takers.imports != imports || plan.takers.streams != streams) {
-            boolean wanted = leaders.resendsImports() && !message.account().isSystem() && isOrdinary(message.route());
+            boolean wanted = !message.account().isSystem() && isOrdinary(message.route());
             plan.takers = new Takers(imports, streams, wanted ? find(message.route(), importers, leaders) : List.of());
         }
         return plan.takers.all;

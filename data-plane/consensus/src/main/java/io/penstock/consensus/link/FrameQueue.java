@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Frames that wait to be sent, cut into batches. Urgent frames overtake the others, also in the middle of a large frame
- * if the peer reads fragments. Frames of the same urgency keep their order.
+ * Frames that wait to be sent, cut into batches. Urgent frames overtake the others, also in the middle of a large frame.
+ * Frames of the same urgency keep their order.
  *
  * <p>Any thread adds; one thread at a time takes batches.
  */
@@ -25,18 +25,12 @@ final class FrameQueue {
 
     private final ConcurrentLinkedQueue<LinkFrame> urgent = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<LinkFrame> ordinary = new ConcurrentLinkedQueue<>();
-    private final boolean fragments;
 
     /** Owned by the thread that takes batches, as all below. */
     private final List<LinkFrame> whole = new ArrayList<>();
 
     /** How much of the payload of the first ordinary frame was taken in fragments. */
     private int fragmentedBytes;
-
-    /** @param fragments whether the peer reads fragments */
-    FrameQueue(boolean fragments) {
-        this.fragments = fragments;
-    }
 
     void add(LinkFrame frame, boolean isUrgent) {
         (isUrgent ? urgent : ordinary).add(frame);
@@ -55,7 +49,7 @@ final class FrameQueue {
         }
         LinkFrame large = null;
         for (LinkFrame frame; large == null && size < BATCH_BYTES && (frame = ordinary.peek()) != null; ) {
-            if (fragments && frame.payloadLength() > BATCH_BYTES) {
+            if (frame.payloadLength() > BATCH_BYTES) {
                 large = frame;
             } else {
                 whole.add(ordinary.remove());

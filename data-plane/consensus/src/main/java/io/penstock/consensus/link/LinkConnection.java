@@ -162,10 +162,7 @@ final class LinkConnection extends ByteToMessageDecoder {
         version = own.versions().agree(peer.versions()).orElseThrow();
         boolean plain = greeting.isSuccess() && channel.pipeline().get(SslHandler.class) == null;
         outbox = new Outbox(
-                channel,
-                plain && channel instanceof LinkChannel own ? own.socketChannel() : null,
-                backlogBytes,
-                ClusterFeature.FRAGMENTS.isSupportedBy(version));
+                channel, plain && channel instanceof LinkChannel own ? own.socketChannel() : null, backlogBytes);
         owner.established(this);
     }
 
@@ -281,7 +278,7 @@ final class LinkConnection extends ByteToMessageDecoder {
 
     private String noCommonVersion() {
         return "node '" + peer.name() + "' supports " + peer.versions() + " of the peer protocol, node '" + own.name()
-                + "' " + own.versions() + ": upgrade one release at a time";
+                + "' " + own.versions() + ": " + VersionRange.UPGRADE_ADVICE;
     }
 
     private void onWelcome() {

@@ -18,8 +18,7 @@ import java.util.zip.CRC32C;
  * 18       channel, payload
  * </pre>
  *
- * <p>With {@link ClusterFeature#FRAGMENTS}, a large frame is sent as a BEGIN and FRAGMENTs. Urgent frames may come
- * between them.
+ * <p>A large frame is sent as a BEGIN and FRAGMENTs. Urgent frames may come between them.
  *
  * @param body the rest of the payload of a frame that is sent; its position and content do not change
  */

@@ -39,13 +39,12 @@ final class Outbox {
     /**
      * @param socket where to write, or null to leave it to the channel
      * @param backlogBytes what may wait, but for a single frame that is larger; urgent frames are small and may exceed it
-     * @param fragments whether the peer reads fragments
      */
-    Outbox(Channel channel, SocketChannel socket, int backlogBytes, boolean fragments) {
+    Outbox(Channel channel, SocketChannel socket, int backlogBytes) {
         this.channel = channel;
         this.socket = socket;
         this.backlogBytes = backlogBytes;
-        this.frames = new FrameQueue(fragments);
+        this.frames = new FrameQueue();
     }
 
     /** Sends a frame now or as soon as it can be; false when too much waits already, but never for a FAILURE. */

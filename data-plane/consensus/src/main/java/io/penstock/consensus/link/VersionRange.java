@@ -8,13 +8,20 @@ public record VersionRange(int lowest, int highest) {
     /** Nodes of this version send no range in their greeting. */
     public static final int FIRST = 1;
 
+    /** The version of the last release, the only older one that can be in a cluster with this one. */
+    public static final int LAST_RELEASE = 17;
+
     /** What this release supports. */
     public static final VersionRange SUPPORTED = new VersionRange(
-            FIRST,
+            LAST_RELEASE,
             Stream.of(ClusterFeature.values())
                     .mapToInt(ClusterFeature::version)
                     .max()
-                    .orElseThrow());
+                    .orElse(LAST_RELEASE));
+
+    /** What to do about a node or a region whose versions are all too old. */
+    public static final String UPGRADE_ADVICE =
+            "upgrade all nodes to 0.6.0 first, or stop them all and start them on this release";
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameQueueTest {
     private final Random random = new Random(1);
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void framesOfAnySizeArriveWholeAndInOrderHoweverTheBytesAreCut(boolean fragments) {
+    @Test
+    void framesOfAnySizeArriveWholeAndInOrderHoweverTheBytesAreCut() {
         int batch = FrameQueue.BATCH_BYTES;
-        FrameQueue queue = new FrameQueue(fragments);
+        FrameQueue queue = new FrameQueue();
         List<byte[]> sent = new ArrayList<>();
         long frameBytes = 0;
         for (int length : new int[] {0, 1, batch + 1, 5, batch, 2 * batch, 3 * batch - 1, 70_000}) {

@@ -461,26 +461,7 @@ class TcpPeerLinksTest {
             ByteBuffer last = greetWithoutRange(old);
             assertThat(last.get(0)).as("GOODBYE").isEqualTo((byte) 4);
             assertThat(StandardCharsets.UTF_8.decode(last).toString())
-                    .contains("supports version 1", "versions 2 to 4");
-        }
-    }
-
-    @Test
-    void takesANodeThatSendsNoRangeAndSendsItNoFragments() throws Exception {
-        TcpPeerLinks a = open("a");
-        Events atA = listen(a);
-        try (Socket old = new Socket(InetAddress.getLoopbackAddress(), a.port())) {
-            assertThat(greetWithoutRange(old).get(0)).as("WELCOME").isEqualTo((byte) 3);
-            atA.expect("up old");
-            assertThat(a.version("old")).isEqualTo(1);
-
-            assertThat(a.send("old", "c", new byte[1 << 20])).isTrue();
-            ByteBuffer frame = readFrame(old);
-            while (frame.get(0) == 9) {
-                frame = readFrame(old);
-            }
-            assertThat(frame.get(0)).as("NOTICE").isEqualTo((byte) 6);
-            assertThat(frame.capacity()).isEqualTo(10 + 1 + (1 << 20));
+                    .contains("supports version 1", "versions 2 to 4", "upgrade all nodes to 0.6.0 first");
         }
     }
 

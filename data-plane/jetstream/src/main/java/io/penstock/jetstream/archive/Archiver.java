@@ -1,6 +1,5 @@
 package io.penstock.jetstream.archive;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.CheckpointParts;
@@ -167,11 +166,10 @@ public final class Archiver implements LeaderTask {
                 && (stream.phase() == Phase.IMPORTING || !archiveFull.test(stream.account()));
     }
 
-    /** Leaders of earlier releases know no grace period, and would leave its lists behind. */
     private long grace(StreamMachine stream) {
-        return group.supports(ClusterFeature.ARCHIVE_GRACE) && !withoutGrace.contains(stream)
-                ? group.options().archive().grace().toNanos()
-                : 0;
+        return withoutGrace.contains(stream)
+                ? 0
+                : group.options().archive().grace().toNanos();
     }
 
     /** Answers the group's leader, or the target of a move. */

@@ -3,7 +3,6 @@ package io.penstock.jetstream.archive;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerRequests;
@@ -68,8 +67,7 @@ final class ReplicaAccess {
     private void tick() {
         timer = group.loop().schedule(ArchiveContext.SECOND, this::tick);
         boolean leaving = watch.isUnusable() && mayTransfer();
-        if ((ticks++ % TICKS_PER_POLL != 0 && !leaving)
-                || !group.assignments().supports(ClusterFeature.ARCHIVE_CHECKS)) {
+        if (ticks++ % TICKS_PER_POLL != 0 && !leaving) {
             return;
         }
         List<String> nodes = ((RaftGroup) group.log())

@@ -54,11 +54,6 @@ public interface Assignments {
                 || (assignment != null && assignment.generation() == stream.generation());
     }
 
-    /** Whether a node is this one, or its link has {@link ClusterFeature#DEFERRED_CLEANUP}. */
-    default boolean upToDate(String node) {
-        return false;
-    }
-
     /** Whether every node of the cluster has been seen with a feature. It stays true while nodes are down. */
     boolean supports(ClusterFeature feature);
 

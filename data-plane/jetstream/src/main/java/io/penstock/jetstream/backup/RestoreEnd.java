@@ -4,6 +4,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.protocol.jetstream.JsException;
 
 /**
@@ -39,7 +40,7 @@ public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Ru
         GroupContext group = restored.group();
         group.loop()
                 .execute(() ->
-                        group.propose(restored.endType(), restored.stream().id(), restored.end(), waiter));
+                        group.propose(RecordType.IMPORT_PART, restored.stream().id(), restored.end(), waiter));
     }
 
     private void ended(ApplyResult result) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.Resources;
@@ -16,9 +15,7 @@ import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
-import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.part.StatePart;
-import io.penstock.jetstream.stream.schema.SchemaChange;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -27,7 +24,6 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -100,9 +96,6 @@ final class RestoreRun {
     private final TarSnapshot.Terms tarTerms;
     private final Ending ending;
 
-    /** What the cluster supported when the restore began. */
-    private final Set<ClusterFeature> supported = EnumSet.allOf(ClusterFeature.class);
-
     /** The stream nobody sees; owned by the loop of its group. */
     private StreamMachine hidden;
 
@@ -125,7 +118,6 @@ final class RestoreRun {
         this.terms = terms;
         this.tarTerms = tarTerms;
         this.ending = ending;
-        supported.removeIf(feature -> !group.supports(feature));
     }
 
     void start() {
@@ -207,10 +199,6 @@ final class RestoreRun {
         byte[] state = verify(archive, config);
         life.transitionTo(State.IMPORTING);
         create(archive, config);
-        if (!supported.contains(ClusterFeature.STATE_PARTS)) {
-            send(archive, List.of());
-            return state;
-        }
         List<StatePart> parts = StatePart.split(state);
         send(archive, parts.subList(0, parts.size() - 1));
         return parts.getLast().encode();
@@ -220,26 +208,9 @@ final class RestoreRun {
     private byte[] verify(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
-        if (supported.contains(ClusterFeature.UNCLAIMED_MESSAGES)) {
-            rest.keepUnclaimed();
-        }
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
-        if (rest.features().has(StateKind.SCHEMAS) && !supported.contains(ClusterFeature.SCHEMAS)) {
-            throw new RefusedException(SchemaChange.notUpgraded());
-        }
-        if (rest.features().has(StateKind.MQTT_SESSIONS)
-                && !supported.contains(
-                        rest.features().mqtt().hasUsersOrEndedSubscriptions()
-                                ? ClusterFeature.MQTT_CHANGES
-                                : ClusterFeature.MQTT)) {
-            throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
-        }
         byte[] end = archive.end(rest, config);
         if (end.length > StreamCopy.MAX_REST_BYTES) {
-            if (!supported.contains(ClusterFeature.STATE_PARTS)) {
-                throw new ArchiveException("consumers, message ids and sessions of " + end.length
-                        + " bytes need all servers of the cluster to be upgraded");
-            }
             requireMemory(rest.memoryBytes());
         }
         boolean inMemory = config.storage() == StorageType.MEMORY;
@@ -431,9 +402,7 @@ final class RestoreRun {
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {
         long bytes =
                 onLoop(group.loopContext(), done -> done.complete(hidden.store().bytes()));
-        RecordType type =
-                supported.contains(ClusterFeature.STATE_PARTS) ? RecordType.IMPORT_PART : RecordType.IMPORT_END;
-        RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, type, end);
+        RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, end);
         return onLoop(
                 control,
                 done -> target.complete(restored, new RestoreTarget.Outcome() {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.backup;
 
 import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -35,10 +34,9 @@ public interface RestoreTarget {
      *
      * @param stream to be used on the loop of {@code group} only
      * @param bytes what its messages count for
-     * @param endType the type of the record that makes it whole
-     * @param end the body of the record that makes it whole
+     * @param end the last part of its state, which makes it whole
      */
-    record Restored(GroupContext group, StreamMachine stream, long bytes, RecordType endType, byte[] end) {}
+    record Restored(GroupContext group, StreamMachine stream, long bytes, byte[] end) {}
 
     /** How it went; one of these is told, on the loop. */
     interface Outcome {

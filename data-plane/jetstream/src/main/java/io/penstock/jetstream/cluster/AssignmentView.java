@@ -94,11 +94,6 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
-    public boolean upToDate(String peer) {
-        return node.rpc().upToDate(peer);
-    }
-
-    @Override
     public boolean supports(ClusterFeature feature) {
         return state.supports(feature);
     }

@@ -3,7 +3,6 @@ package io.penstock.jetstream.cluster;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.FormerNames;
@@ -71,9 +70,6 @@ public final class ClusterLeaders implements StreamLeaders {
 
     @Override
     public Target find(String account, String subject) {
-        if (!machine.state().supports(ClusterFeature.RESENDS)) {
-            return null;
-        }
         if (subject.startsWith("$JS.")) {
             return findForRequest(account, subject);
         }
@@ -85,11 +81,6 @@ public final class ClusterLeaders implements StreamLeaders {
         KnownStream stream = name == null ? null : named(new Name(account, name));
         // Without acks the stream only records, and the answer is up to other subscribers.
         return stream == null || stream.assignment.config().noAck() ? null : stream;
-    }
-
-    @Override
-    public boolean resendsImports() {
-        return machine.state().supports(ClusterFeature.RESENT_IMPORTS);
     }
 
     private Target findForRequest(String account, String subject) {

@@ -59,7 +59,7 @@ public final class ClusterPauses implements ClientPauses {
     @Override
     public void pause(String group, Runnable drained) {
         PeerRequest.Hold request = new PeerRequest.Hold(group);
-        loop.execute(() -> rpc.askAll(receivers(request), request, TIMEOUT, _ -> drained.run()));
+        loop.execute(() -> rpc.askAll(receivers(), request, TIMEOUT, _ -> drained.run()));
     }
 
     /** The flush here tells the other nodes that this one has unsubscribed. */
@@ -75,14 +75,13 @@ public final class ClusterPauses implements ClientPauses {
     @Override
     public void release(String group) {
         PeerRequest.Release notice = new PeerRequest.Release(group);
-        loop.execute(() -> receivers(notice).forEach(node -> rpc.tell(node, notice)));
+        loop.execute(() -> receivers().forEach(node -> rpc.tell(node, notice)));
     }
 
-    private List<String> receivers(PeerRequest<?> request) {
+    private List<String> receivers() {
         return Stream.concat(
                         rpc.linked().stream(),
                         Stream.of(hosts.control().options().serverName()))
-                .filter(node -> rpc.supports(node, request))
                 .toList();
     }
 

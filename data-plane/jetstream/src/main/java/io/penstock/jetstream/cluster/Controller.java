@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.Replica;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.cluster.balance.BalancerRounds;
 import io.penstock.jetstream.cluster.membership.ClusterFormation;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -9,7 +8,6 @@ import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.MetaState;
-import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.placement.MetaVoters;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
@@ -98,9 +96,6 @@ public final class Controller {
         if (!proposing) {
             addDefaultGroup();
         }
-        if (!proposing && !balancer.available()) {
-            retargetGroup();
-        }
         if (!proposing) {
             propose(balancer.nextRelocation());
         }
@@ -108,7 +103,7 @@ public final class Controller {
         transfers.balance();
     }
 
-    /** Records the lowest version of all nodes, once each is linked. Older nodes cannot read this record. */
+    /** Records the lowest version of all nodes, once each is linked.  */
     private void raiseClusterVersion() {
         MetaState state = machine.state();
         int lowest = Stream.concat(
@@ -117,7 +112,7 @@ public final class Controller {
                 .mapToInt(rpc::version)
                 .min()
                 .orElse(0);
-        if (ClusterFeature.CLUSTER_VERSION.isSupportedBy(lowest) && lowest > state.clusterVersion()) {
+        if (lowest > state.clusterVersion()) {
             LOG.info("all nodes have link version {}: older nodes can no longer join", lowest);
             proposing = true;
             machine.propose(List.of(new MetaRecord.ClusterVersion(lowest)), thenAddDefaultGroup());
@@ -148,31 +143,6 @@ public final class Controller {
                 proposing = false;
             }
         };
-    }
-
-    /** Carries out drains and removals while older nodes keep the balancer from running. */
-    private void retargetGroup() {
-        MetaState state = machine.state();
-        for (GroupEntry group : state.groups().values()) {
-            String leaving = group.target().stream()
-                    .filter(n -> state.node(n) == null || state.node(n).state() != NodeEntry.State.MEMBER)
-                    .findFirst()
-                    .orElse("");
-            if (leaving.isEmpty() && group.target().size() >= group.replicas()) {
-                continue;
-            }
-            MetaRecord.GroupSet next = placer.retarget(group, leaving);
-            // A draining node stays until another can take its place.
-            boolean gone = !leaving.isEmpty()
-                    && (state.node(leaving) == null || state.node(leaving).state() == NodeEntry.State.REMOVED);
-            if (!next.target().equals(group.target())
-                    && !next.target().isEmpty()
-                    && (gone || next.target().size() >= group.target().size())) {
-                LOG.info("group {}: changing replicas from {} to {}", group.name(), group.target(), next.target());
-                propose(List.of(next));
-                return;
-            }
-        }
     }
 
     private void propose(List<MetaRecord> records) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.broker.internal.StreamLeaders.Leader;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.protocol.binary.ByteReader;
@@ -66,7 +65,7 @@ final class GroupLeaders {
             byte[] notice =
                     new ByteWriter(64).text(self.group()).varint(self.term()).toBytes();
             for (String peer : links.peers()) {
-                if (ClusterFeature.RESENDS.isSupportedBy(links.version(peer))) {
+                if (links.up(peer)) {
                     links.send(peer, CHANNEL, notice);
                 }
             }

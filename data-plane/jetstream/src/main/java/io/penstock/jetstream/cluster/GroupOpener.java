@@ -183,21 +183,9 @@ public final class GroupOpener {
                 .distinct()
                 .filter(peer -> !peer.equals(self) && rpc.online(peer))
                 .forEach(peer -> rpc.ask(peer, new PeerRequest.Member(replica.name()), TIMEOUT, (reply, failure) -> {
-                    if (reply != null && isVoter(replica, reply) && withholdsVote(replica)) {
+                    if (reply != null && Boolean.TRUE.equals(reply.voter()) && withholdsVote(replica)) {
                         rpc.tell(machine.leader(), new PeerRequest.Lost(replica.name()));
                     }
                 }));
-    }
-
-    /** A leader of an older release tells only who is a member. The replica's log has the rest once it has caught up. */
-    private boolean isVoter(LocalGroup replica, PeerRequest.MemberReply reply) {
-        if (reply.voter() != null) {
-            return reply.voter();
-        }
-        RaftGroup.LogState log = replica.log().logState();
-        return Boolean.TRUE.equals(reply.member())
-                && log != null
-                && groups.caughtUp(replica.name())
-                && log.quorums().stream().anyMatch(voters -> voters.contains(self));
     }
 }

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.aside.KeptItem;
 import io.penstock.jetstream.aside.KeptItems;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -161,10 +160,6 @@ public final class UnservedItems implements KeptItems {
 
     private void assign(PeerRequest.Assign request, CompletableFuture<Void> done, Runnable assigned) {
         control.execute(() -> {
-            if (!machine.state().supports(ClusterFeature.RENUMBERING)) {
-                fail(done, "this needs all nodes to be upgraded; until then, delete the stream and create it again");
-                return;
-            }
             rpc.ask(machine.leader(), request, TIMEOUT, (reply, failure) -> {
                 if (reply != null && reply.refused() != null) {
                     fail(done, reply.refused());

@@ -433,41 +433,6 @@ public final class ConsumerConfigRules {
         }
     }
 
-    /** Refuses what the previous release does not know while a node may still run it. */
-    public static void checkRelease(ConsumerConfig c, boolean supported) {
-        String feature = supported ? null : newFeature(c);
-        if (feature != null) {
-            throw JsError.CONSUMER_CREATE.raise(
-                    feature + " can be used once all nodes of the cluster run this release");
-        }
-    }
-
-    /**
-     * Refuses to add or change a key that an older node would ignore.
-     *
-     * @param stored the consumer's present configuration, or null
-     */
-    public static void checkWorkerSettings(ConsumerConfig config, ConsumerConfig stored, boolean supported) {
-        for (String key : ConsumerFeatures.WORKER_KEYS) {
-            String value = config.metadata().get(key);
-            if (!supported
-                    && value != null
-                    && (stored == null || !value.equals(stored.metadata().get(key)))) {
-                throw ConsumerFeatures.invalid(key + " can be used once all nodes of the cluster run this release");
-            }
-        }
-    }
-
-    private static String newFeature(ConsumerConfig c) {
-        if (c.ackPolicy() == AckPolicy.FLOW_CONTROL) {
-            return "ack policy flow_control";
-        }
-        if (!ConsumerFeatures.of(c).equals(ConsumerFeatures.NONE)) {
-            return "consumer metadata " + ConsumerFeatures.PREFIX + "*";
-        }
-        return c.priorityPolicy() == null ? null : "priority groups";
-    }
-
     /**
      * Checks the {@code penstock.} metadata of a request. That of a backup is not checked, as it may be older than these rules.
      *

@@ -155,20 +155,6 @@ public final class StreamConfigRules {
         return size;
     }
 
-    /** The feature of a configuration that the release before does not know, or null. */
-    public static String newFeature(StreamConfig c) {
-        if (c.mirror() != null) {
-            return "mirrors";
-        }
-        if (!c.sources().isEmpty()) {
-            return "sources";
-        }
-        if (c.allowMsgCounter()) {
-            return "message counters";
-        }
-        return c.allowMsgSchedules() ? "message schedules" : null;
-    }
-
     private static void replicas(StreamConfig c, StreamConfig.Builder b) {
         if (c.numReplicas() > MAX_REPLICAS) {
             throw invalid("maximum replicas is " + MAX_REPLICAS);

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.broker.internal.Resent;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.consumer.ack.AckInterest;
@@ -232,7 +231,7 @@ public final class LedConsumers implements StreamEvents {
         if (next.retention() != machine.config().retention()) {
             active.forEach(ConsumerLeader::trackProgress);
             logProgress();
-            if (next.retention() != RetentionPolicy.LIMITS && context.group().supports(ClusterFeature.SOURCING)) {
+            if (next.retention() != RetentionPolicy.LIMITS) {
                 CopyConsumers.makeDurable(context);
                 if (next.retention() == RetentionPolicy.INTEREST) {
                     CopyConsumers.addMissing(context, inRegion);

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.group.Waiter;
@@ -121,7 +120,7 @@ final class CutFeed {
     }
 
     private boolean mustRecordDeletions() {
-        return !machine.features().deletions().exists() && stream.group().supports(ClusterFeature.CUTS);
+        return !machine.features().deletions().exists();
     }
 
     private void hold(CutRequest request, Consumer<LetterReply> reply) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.CutRecord;
@@ -66,8 +65,7 @@ public final class CutFeeds implements StreamFeature {
     /** A stream that lives only in this process cannot be rolled back. */
     private boolean needsFirstEpoch() {
         return !stream.machine().features().epochs().exists()
-                && !stream.machine().isVolatile()
-                && stream.group().supports(ClusterFeature.EPOCHS);
+                && !stream.machine().isVolatile();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.failover;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.group.Waiter;
@@ -175,7 +174,7 @@ final class CutTaker {
 
     /** A promotion may treat the standby's own consumers as readers only once a cut has recorded that all replicas can. */
     private boolean mustMarkReaders() {
-        return !state.knowsReaders() && stream.group().supports(ClusterFeature.MIRROR_READERS);
+        return !state.knowsReaders();
     }
 
     private void check(Round round, CutAnswer.Offer offer, Urgency urgency, Runnable next) {

@@ -2,7 +2,6 @@ package io.penstock.jetstream.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
@@ -131,8 +130,7 @@ public final class FailoverMirror implements MirrorFeed {
 
     private void begin() {
         timer = null;
-        ClusterFeature needed = state.takesCuts() ? ClusterFeature.CUTS : ClusterFeature.FAILOVER;
-        if (!stream.group().sure() || !stream.group().supports(needed)) {
+        if (!stream.group().sure()) {
             beginAfter(PERIOD_NANOS / 4);
             return;
         }
@@ -145,14 +143,12 @@ public final class FailoverMirror implements MirrorFeed {
         round = current;
         if (state.takesCuts()) {
             current.run(() -> takeCut(current, asked));
-        } else if (stream.group().supports(ClusterFeature.CUTS)) {
+        } else {
             current.call(
                     current.origin(),
                     FailoverService.givesCuts(),
                     LetterCalls.TIMEOUT_NANOS,
                     reply -> choose(current, asked, reply));
-        } else {
-            copyAsBefore(current);
         }
     }
 
@@ -274,9 +270,7 @@ public final class FailoverMirror implements MirrorFeed {
     private StreamConfig promotedConfig() {
         StreamConfig config = CutConfig.promoted(
                 machine.config(), state.config(), state.history().messages() > 0);
-        if (stream.group().supports(ClusterFeature.DEMOTION)) {
-            config = OriginSettings.note(machine.config(), state.config(), config);
-        }
+        config = OriginSettings.note(machine.config(), state.config(), config);
         config = PromotionNote.COPIED_EPOCHS.set(config, state.epochs());
         config = PromotionNote.BORN.set(config, PromotionNote.BORN.of(state.config()));
         if (!state.term().equals(OriginTerm.NONE)) {

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
@@ -139,9 +138,7 @@ public final class FailoverService {
         FailoverMirror mirror = stream.feature(FailoverMirror.class);
         // A standby has staged messages, and may be a successor whose promotion is not applied yet.
         CutFeeds feeds = StreamRole.of(stream.machine().config()).isStandby() ? null : stream.feature(CutFeeds.class);
-        if (!stream.group().supports(ClusterFeature.FAILOVER)) {
-            reply.accept(LetterReply.refused(notUpgraded().error().description()));
-        } else if (kind == COPY_NOW && mirror != null) {
+        if (kind == COPY_NOW && mirror != null) {
             Urgency urgency = !in.hasMore() ? Urgency.HAND_OVER : in.bool() ? Urgency.KEEP : Urgency.STAGE;
             mirror.copyNow(urgency, error -> reply.accept(mirror.answerToSender(urgency, error)));
         } else if (kind == STATUS && mirror != null) {
@@ -155,7 +152,7 @@ public final class FailoverService {
         } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
             // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
             reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));
-        } else if (kind == GIVES_CUTS && feeds != null && stream.group().supports(ClusterFeature.CUTS)) {
+        } else if (kind == GIVES_CUTS && feeds != null) {
             reply.accept(LetterReply.ok(stateOf(stream, true, Long.MAX_VALUE).encode()));
         } else if (kind == CUT && feeds != null) {
             feeds.ask(CutRequest.read(in), reply);

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.cut.CutHead;
@@ -18,9 +17,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param predecessor the identity of the stream whose cut it had in full; empty if there is none, or it has lost messages
  * @param cut that cut
  * @param messages how many it holds now up to the cut's last sequence
- * @param upgraded whether its cluster knows demoted streams
  */
-record SuccessorPast(String predecessor, CutHead cut, long messages, boolean upgraded, StreamConfig config) {
+record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfig config) {
     /** Called on the stream's loop. */
     static LetterReply answer(StreamLeader stream) {
         StreamMachine machine = stream.machine();
@@ -33,18 +31,18 @@ record SuccessorPast(String predecessor, CutHead cut, long messages, boolean upg
         past.cut()
                 .write(out)
                 .varint(last == 0 ? 0 : machine.store().pending(SubjectFilter.ALL, 0, last, false))
-                .bool(stream.group().supports(ClusterFeature.DEMOTION))
+                // 0.6.0 reads whether this cluster can demote streams.
+                .bool(true)
                 .block(JetStreamJson.write(machine.config()));
         return LetterReply.ok(out.toBytes());
     }
 
     static SuccessorPast read(byte[] body) {
         ByteReader in = new ByteReader(body);
-        return new SuccessorPast(
-                in.text(),
-                CutHead.read(in),
-                in.varint(),
-                in.bool(),
-                JetStreamJson.readOwn(in.block(), StreamConfig.class));
+        String predecessor = in.text();
+        CutHead cut = CutHead.read(in);
+        long messages = in.varint();
+        in.skip(1);
+        return new SuccessorPast(predecessor, cut, messages, JetStreamJson.readOwn(in.block(), StreamConfig.class));
     }
 }

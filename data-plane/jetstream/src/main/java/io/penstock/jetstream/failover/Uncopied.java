@@ -1,6 +1,5 @@
 package io.penstock.jetstream.failover;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.Demotion;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
@@ -25,19 +24,17 @@ public final class Uncopied {
     private final StreamLeader stream;
     private final StreamMachine machine;
 
-    /** Null when the successor is gone, or is led by an older release. */
+    /** Null when the successor is gone. */
     private final SuccessorPast past;
 
-    private final boolean olderSuccessor;
     private final boolean commonPast;
     private final Epochs.Position commonEnd;
     private final List<RedrivenJobs.OfConsumer> jobs;
 
-    private Uncopied(StreamLeader stream, SuccessorPast past, boolean olderSuccessor) {
+    private Uncopied(StreamLeader stream, SuccessorPast past) {
         this.stream = stream;
         this.machine = stream.machine();
         this.past = past;
-        this.olderSuccessor = olderSuccessor;
         this.commonPast = past != null && past.predecessor().equals(stream.identity());
         String epochs = commonPast ? PromotionNote.COPIED_EPOCHS.of(past.config()) : "";
         this.commonEnd = epochs.isEmpty()
@@ -48,14 +45,14 @@ public final class Uncopied {
 
     /** @param reply the successor's answer to {@link FailoverService#past}; null when there is no successor any more */
     public static Uncopied of(StreamLeader stream, LetterReply reply) {
-        if (reply == null || FailoverService.isFromOlderRelease(reply)) {
-            return new Uncopied(stream, null, reply != null);
+        if (reply == null) {
+            return new Uncopied(stream, null);
         }
         if (!reply.isOk()) {
             ApiError error = JsError.CLUSTER_NOT_AVAIL.of();
             throw new JsException(new ApiError(error.code(), error.errCode(), reply.error()));
         }
-        return new Uncopied(stream, SuccessorPast.read(reply.body()), false);
+        return new Uncopied(stream, SuccessorPast.read(reply.body()));
     }
 
     /** The first stored message from {@code from} on that the successor never had, or 0. It never had the later ones either. */
@@ -76,17 +73,8 @@ public final class Uncopied {
 
     /** Why the stream must not become its successor's standby in place; null when it may. */
     public ApiError refusal() {
-        if (olderSuccessor
-                || (past != null && !past.upgraded())
-                || !stream.group().supports(ClusterFeature.DEMOTION)) {
-            return notUpgraded();
-        }
         String reason = obstacle();
         return reason == null ? null : OwnError.PROMOTION_ABORTED.of("the stream can not be demoted: " + reason);
-    }
-
-    public static ApiError notUpgraded() {
-        return OwnError.CLUSTER_NOT_UPGRADED.of("a demotion needs all servers of both regions to be upgraded");
     }
 
     private String obstacle() {

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,10 +69,8 @@ final class Batcher {
         private final List<Runnable> followers = new ArrayList<>();
         private final List<Lane> lanes = new ArrayList<>(2);
 
-        /** The records of an entry that was proposed in parts, or null. The log has {@link #flag} in their first bytes. */
+        /** The records of an entry that was proposed in parts, or null. The log has {@link RecordType#KEEP_ORDER} in their first bytes. */
         List<byte[]> records;
-
-        int flag;
 
         private long proposedAt;
 
@@ -133,7 +130,6 @@ final class Batcher {
 
     private final GroupLoop loop;
     private final ReplicatedLog log;
-    private final BooleanSupplier streamsKeepOrder;
     private long lingerNanos;
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
 
@@ -156,10 +152,8 @@ final class Batcher {
 
     private final SendWindow window = new SendWindow(1, MAX_ENTRIES_IN_FLIGHT);
 
-    /** @param streamsKeepOrder whether every replica knows {@link RecordType#KEEP_ORDER}, so that the log's time may go back */
-    Batcher(GroupLoop loop, ReplicatedLog log, BooleanSupplier streamsKeepOrder, long lingerNanos) {
+    Batcher(GroupLoop loop, ReplicatedLog log, long lingerNanos) {
         this.lingerNanos = lingerNanos;
-        this.streamsKeepOrder = streamsKeepOrder;
         this.loop = loop;
         this.log = log;
     }
@@ -302,30 +296,27 @@ final class Batcher {
             size += MAX_LENGTH_BYTES + chosen.get(i).length;
             async = async && entry.waiters.get(i).async();
         }
-        boolean keepOrder = streamsKeepOrder.getAsBoolean();
-        int flag = keepOrder ? RecordType.KEEP_ORDER : 0;
-        long time = nextTime(keepOrder);
+        long time = logTime();
         lastTime = time + entry.waiters.size();
         entry.proposedAt = lastProposedAt;
         entry.depth = ++inFlight;
         // Raft needs an entry in one array.
         if (log instanceof SoloLog solo && size > MIN_PARTS_BYTES && size / chosen.size() >= LARGE_RECORD_BYTES) {
             entry.records = List.copyOf(chosen);
-            entry.flag = flag;
             chosen.clear();
             solo.proposeParts(time, parts(entry), entry, async);
             return;
         }
         ByteWriter bytes = new ByteWriter(size + ReplicatedLog.SPARE_BYTES);
         for (byte[] record : chosen) {
-            head(bytes, record, flag).raw(record, 1, record.length - 1);
+            head(bytes, record).raw(record, 1, record.length - 1);
         }
         chosen.clear();
         log.propose(time, bytes.array(), bytes.length(), entry, async);
     }
 
-    private static ByteWriter head(ByteWriter out, byte[] record, int flag) {
-        return out.varint(record.length).u8(record[0] | flag);
+    private static ByteWriter head(ByteWriter out, byte[] record) {
+        return out.varint(record.length).u8(record[0] | RecordType.KEEP_ORDER);
     }
 
     private static ByteBuffer[] parts(Entry entry) {
@@ -334,7 +325,7 @@ final class Batcher {
         int next = 0;
         for (byte[] record : entry.records) {
             int start = heads.length();
-            head(heads, record, entry.flag);
+            head(heads, record);
             parts[next++] = ByteBuffer.wrap(heads.array(), start, heads.length() - start);
             parts[next++] = ByteBuffer.wrap(record, 1, record.length - 1);
         }
@@ -373,11 +364,7 @@ final class Batcher {
 
     /** The time that the next entry would get. */
     long logTime() {
-        return nextTime(streamsKeepOrder.getAsBoolean());
-    }
-
-    private long nextTime(boolean mayGoBack) {
-        return mayGoBack ? ReplicatedLog.entryTime(lastTime, loop.now()) : Math.max(loop.now(), lastTime + 1);
+        return ReplicatedLog.entryTime(lastTime, loop.now());
     }
 
     /** Drops everything that was not proposed, and tells those who wait. */

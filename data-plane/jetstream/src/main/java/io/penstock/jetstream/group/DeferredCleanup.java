@@ -1,7 +1,6 @@
 package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -15,7 +14,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * many message ids have left the duplicate window. Runs on the stream's leader; owned by the loop.
  */
 public final class DeferredCleanup {
-    /** How soon to try again when the log refused the record, or a replica would not know it. */
+    /** How soon to try again when the log refused the record. */
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     private final GroupContext group;
@@ -31,7 +30,7 @@ public final class DeferredCleanup {
 
     /**
      * Proposes a record that may remove any number of the stream's messages: an update of the stream, or a change, reset or
-     * deletion of a consumer. On a large stream the removal is spread over several records, if all replicas know how.
+     * deletion of a consumer. On a large stream the removal is spread over several records.
      */
     public static void propose(GroupContext group, StreamMachine stream, RecordType type, byte[] body, Waiter waiter) {
         RetentionPolicy retention = stream.config().retention();
@@ -39,7 +38,7 @@ public final class DeferredCleanup {
                 || retention == RetentionPolicy.INTEREST
                 || (retention == RetentionPolicy.WORKQUEUE
                         && stream.consumerTable().anyFlowControlled());
-        if (removes && stream.worthDeferring() && group.replicasUpToDate()) {
+        if (removes && stream.worthDeferring()) {
             byte[] wrapped = new ByteWriter(body.length + 1)
                     .u8(type.code())
                     .raw(body, 0, body.length)
@@ -54,7 +53,7 @@ public final class DeferredCleanup {
     public static void proposeUpdate(
             GroupContext group, StreamMachine stream, StreamConfig config, long version, Waiter waiter) {
         ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config)).varint(version);
-        if (config.allowMsgTtl() && !stream.config().allowMsgTtl() && group.supports(ClusterFeature.STORED_TTLS)) {
+        if (config.allowMsgTtl() && !stream.config().allowMsgTtl()) {
             body.bool(true);
         }
         propose(group, stream, RecordType.STREAM_UPDATE, body.toBytes(), waiter);
@@ -97,8 +96,6 @@ public final class DeferredCleanup {
         timer = null;
         if (stream.nextCleanup() > group.loop().now()) {
             reschedule();
-        } else if (!group.replicasUpToDate() && !stream.cleanupUnfinished()) {
-            retry();
         } else {
             proposed = true;
             group.propose(RecordType.CLEANUP, stream.id(), new byte[0], new Outcome());

@@ -1,9 +1,7 @@
 package io.penstock.jetstream.group;
 
 import io.penstock.consensus.NotProposedException;
-import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.OnLoop;
@@ -88,11 +86,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         this.room = room;
         this.listener = listener;
         this.streams = new StreamSet(stores, listener, name.replicated());
-        this.batcher = new Batcher(
-                context.loop(),
-                log,
-                () -> !name.replicated() || assignments.get().supports(ClusterFeature.KEEP_ORDER),
-                context.options().lingerNanos());
+        this.batcher = new Batcher(context.loop(), log, context.options().lingerNanos());
         this.reads = new ReadBarrier(context.loop(), log);
         this.freshness = new Freshness(
                 context.loop(), log, name.replicated(), () -> assignments.get().expelled(), listener::freshnessChanged);
@@ -170,7 +164,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         int position = 0;
         for (byte[] record : own.records) {
             byte type = record[0];
-            record[0] = (byte) (type | own.flag);
+            record[0] = (byte) (type | RecordType.KEEP_ORDER);
             ApplyResult result = streams.apply(index, position, timestampNanos + position, record, 0, record.length);
             // The waiter may propose the record again.
             record[0] = type;
@@ -369,14 +363,6 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     @Override
     public boolean current() {
         return freshness.current() && !stopped;
-    }
-
-    @Override
-    public boolean replicasUpToDate() {
-        return !replicated()
-                || (log instanceof RaftGroup raft
-                        && raft.replicas().stream()
-                                .allMatch(replica -> assignments().upToDate(replica.node())));
     }
 
     @Override

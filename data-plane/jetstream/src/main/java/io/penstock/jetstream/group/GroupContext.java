@@ -67,23 +67,19 @@ public interface GroupContext {
     /** Any thread. */
     Withdrawal withdrawal();
 
-    /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
-    boolean replicasUpToDate();
-
     /** Whether every node has a feature; see {@link Assignments#supports}. A node alone has all. */
     default boolean supports(ClusterFeature feature) {
         return !clustered() || assignments().supports(feature);
     }
 
-    /** Whether this node has an object store, and every node knows the archive's records. */
+    /** Whether this node has an object store. */
     default boolean canArchive() {
-        return options().archive() != null && supports(ClusterFeature.ARCHIVING);
+        return options().archive() != null;
     }
 
     /** Whether a stream has too much state to start a move. */
     default boolean tooLargeToMove(StreamMachine stream) {
-        int inParts = options().stateLimits().maxMoveBytes();
-        return StreamCopy.mustWait(stream, supports(ClusterFeature.STATE_PARTS) ? inParts : StreamCopy.MAX_REST_BYTES);
+        return StreamCopy.mustWait(stream, options().stateLimits().maxMoveBytes());
     }
 
     boolean isStopped();
@@ -95,11 +91,10 @@ public interface GroupContext {
     long logTime();
 
     /**
-     * Whether records may remove or fire things by their time. They may not while the node's time is in doubt, or while
-     * a replica of an older release keeps the log in the future.
+     * Whether records may remove or fire things by their time. They may not while the node's time is in doubt.
      */
     default boolean mayExpire() {
-        return !loopContext().clock().expiryPaused() && logTime() - loop().now() <= ReplicatedLog.MAX_LEAD_NANOS;
+        return !loopContext().clock().expiryPaused();
     }
 
     /** When the present leader was first heard of here, nanoseconds since the epoch; 0 when there is none. */

@@ -19,14 +19,10 @@ import java.util.concurrent.CompletionStage;
 public record PeerQuestion(Kind kind, String group, long stream, long number, String file, ByteReader rest) {
     /** What is asked. */
     public enum Kind {
-        /** The messages behind the number; the wanted size in bytes may follow the file. */
+        /** The messages behind the number; the wanted size in bytes follows the file. */
         MESSAGES(1, true),
         /** Fences the stream; the number is the version of the assignment that moves it. Answered once that is committed. */
         FENCE(2, true),
-        /** The state, beside its messages, of a stream that is fenced. */
-        REST(3, true),
-        /** Makes a checkpoint that contains everything up to the number, and describes the stream in it. */
-        DESCRIBE(4, false),
         /** A piece of a file that was described, from the number on. */
         READ(5, false),
         /** The digests of the streams at the entry of the number. */
@@ -41,15 +37,18 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
         WANTED(10, false),
         /** Which messages of the stream are damaged; the sequences in question follow the file. */
         DAMAGED(11, false),
-        /** Whether the node finds the object that the file names. Needs cluster version 5. */
+        /** Whether the node finds the object that the file names.  */
         ARCHIVE_PROBE(12, false),
-        /** As {@link #REST}, but only the part whose offset is the number. Needs cluster version 8. */
+        /** A part of the state, beside its messages, of a stream that is fenced. The number is its offset. */
         REST_PART(13, true),
-        /** As {@link #DESCRIBE}, but one part. The file names the attempt, and the offset follows it. Needs cluster version 8. */
+        /**
+         * Makes a checkpoint that contains everything up to the number, and gives a part of the stream's description in it.
+         * The file names the attempt, and the offset follows it.
+         */
         DESCRIBE_PART(14, false),
-        /** The open batches and pinned clients of the former leader follow the file. Older nodes refuse it. */
+        /** The open batches and pinned clients of the former leader follow the file.  */
         LEADER_STATE(20, true),
-        /** Whether the node is nearly full. Older nodes refuse it. */
+        /** Whether the node is nearly full.  */
         NEARLY_FULL(21, false);
 
         private final int code;

@@ -2,7 +2,6 @@ package io.penstock.jetstream.host;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -237,11 +236,6 @@ public final class GroupHost {
 
     public boolean clustered() {
         return context.clustered();
-    }
-
-    /** Whether stores may write manifests in chunks: on a node alone, or once the whole cluster is upgraded. */
-    public boolean mayChunkManifests() {
-        return !clustered() || (assignments != null && assignments.supports(ClusterFeature.CHUNKED_MANIFESTS));
     }
 
     // --- on the loop ----------------------------------------------------------------------------------------------

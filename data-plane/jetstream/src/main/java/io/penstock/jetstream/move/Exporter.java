@@ -49,7 +49,7 @@ public final class Exporter {
         return switch (question.kind()) {
             case MESSAGES -> messages(stream, question);
             case FENCE -> fence(leader, question.number());
-            case REST, REST_PART -> rest(leader, question);
+            case REST_PART -> rest(leader, question);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
             case PASS_ON -> {
                 leader.passedOn(question.rest(), question.number() == PublishForwarder.CAUGHT_UP);
@@ -59,7 +59,7 @@ public final class Exporter {
                 LeaderState.restore(leader, question.rest());
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
-            case DESCRIBE, DESCRIBE_PART, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE, NEARLY_FULL ->
+            case DESCRIBE_PART, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE, NEARLY_FULL ->
                 throw new IllegalArgumentException("no question of a move");
         };
     }
@@ -72,11 +72,10 @@ public final class Exporter {
     }
 
     private CompletionStage<byte[]> messages(StreamMachine stream, PeerQuestion question) {
-        boolean sized = question.rest().hasMore();
-        int bytes = sized ? Math.clamp(question.rest().varint(), Page.MIN_BYTES, Page.MAX_BYTES) : Page.MIN_BYTES;
+        int bytes = Math.clamp(question.rest().varint(), Page.MIN_BYTES, Page.MAX_BYTES);
         return new PageReader(group, leaders.coldReads(), stream, question.number(), bytes)
                 .read()
-                .thenApply(page -> sized ? page.encode() : page.messages());
+                .thenApply(Page::encode);
     }
 
     private CompletionStage<byte[]> rest(StreamLeader stream, PeerQuestion question) {
@@ -85,9 +84,7 @@ public final class Exporter {
         }
         stream.overlaps();
         StreamMachine machine = stream.machine();
-        return question.kind() == PeerQuestion.Kind.REST
-                ? encode(machine)
-                : answers.part(StreamCopy.stateKey(machine), question.number(), () -> encode(machine));
+        return answers.part(StreamCopy.stateKey(machine), question.number(), () -> encode(machine));
     }
 
     private CompletionStage<byte[]> encode(StreamMachine stream) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.move;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.GroupContext;
@@ -161,8 +160,7 @@ final class Importer implements LeaderTask {
 
     /** The source's leader shows the status of the move. */
     private void reportLongPause() {
-        if (group.loop().steady() - lastActive >= LONG_PAUSE
-                && group.assignments().supports(ClusterFeature.ARCHIVE_CHECKS)) {
+        if (group.loop().steady() - lastActive >= LONG_PAUSE) {
             lastActive = group.loop().steady();
             var _ = send(ArchiveQuestion.TARGET_WAITS.encode(assignment.group(), assignment.generation(), ""));
         }
@@ -224,10 +222,8 @@ final class Importer implements LeaderTask {
                     step();
                 }
             });
-        } else if (life.is(State.FINISHING) && group.supports(ClusterFeature.STATE_PARTS)) {
-            copyPart(stream, 0);
         } else if (life.is(State.FINISHING)) {
-            ask(PeerQuestion.Kind.REST, 0, this::rest);
+            copyPart(stream, 0);
         } else {
             fence();
         }
@@ -258,19 +254,6 @@ final class Importer implements LeaderTask {
                 later(PAUSE);
             }
         });
-    }
-
-    private void rest(byte[] rest) {
-        if (rest.length > StreamCopy.MAX_REST_BYTES) {
-            LOG.error(
-                    "stream {} cannot be moved: {} bytes of consumers and message ids are more than {}",
-                    assignment.stream(),
-                    rest.length,
-                    StreamCopy.MAX_REST_BYTES);
-            later(REMINDER * 60);
-            return;
-        }
-        propose(RecordType.IMPORT_END, rest, this::step);
     }
 
     private void propose(RecordType type, byte[] body, Runnable next) {

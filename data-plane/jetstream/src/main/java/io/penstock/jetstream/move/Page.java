@@ -5,21 +5,18 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.Arrays;
 
 /**
- * The answer to a request for a moving stream's messages. A request that names a size gets this header before them:
+ * The answer to a request for a moving stream's messages. This header comes before them:
  *
  * <pre>
  *   0 | last sequence | flags | last archived sequence, if flagged
  * </pre>
  *
- * Older nodes name no size and send no header. No message has sequence 0, so the first byte tells the two forms apart.
- *
  * @param messages the body of an {@code IMPORT} record
- * @param last the sequence of the last message; 0 if the source did not say
+ * @param last the sequence of the last message
  * @param atEnd whether the source had no further message
- * @param archived the last sequence in the source's archive; 0 for none, as always below cluster version 5
+ * @param archived the last sequence in the source's archive; 0 for none
  */
 record Page(byte[] messages, long last, boolean atEnd, long archived) {
-    /** Older nodes always ask for and send this size. */
     static final int MIN_BYTES = 256 << 10;
 
     static final int MAX_BYTES = 2 << 20;
@@ -37,9 +34,6 @@ record Page(byte[] messages, long last, boolean atEnd, long archived) {
     }
 
     static Page decode(byte[] answer) {
-        if (answer.length == 0 || answer[0] != 0) {
-            return new Page(answer, 0, answer.length < MIN_BYTES, 0);
-        }
         ByteReader in = new ByteReader(answer);
         in.skip(1);
         long last = in.varint();

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.move;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.LeaderTask;
@@ -42,7 +41,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** The other side's answer when it has taken what it was passed. */
     static final byte TAKEN = 1;
 
-    /** Marks the first piece after {@link #SETTLE} that leaves nothing waiting. Older nodes neither send nor read it. */
+    /** Marks the first piece after {@link #SETTLE} that leaves nothing waiting.  */
     static final long CAUGHT_UP = 1;
 
     private enum State implements Lifecycle.State<State> {
@@ -187,9 +186,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
 
     /** A batch's first message is never forwarded: after a change of leader, the other group could store the batch twice. */
     private boolean canForward(PublishCommand message) {
-        return message.batch() == null
-                || (message.batch().sequence() > 1
-                        && (message.early() || group.assignments().supports(ClusterFeature.FORWARDED_BATCHES)));
+        return message.batch() == null || message.batch().sequence() > 1;
     }
 
     /** The stream is gone from this group. */

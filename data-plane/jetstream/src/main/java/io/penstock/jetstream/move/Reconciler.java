@@ -1,6 +1,5 @@
 package io.penstock.jetstream.move;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -345,7 +344,7 @@ public final class Reconciler implements LeaderTask {
                 && stream.phase() != Phase.IMPORTING;
         if (!stays) {
             keepUnknown(stream);
-        } else if (!group.replicated() || group.assignments().supports(ClusterFeature.RENUMBERING)) {
+        } else {
             // It keeps its newer configuration, since older limits could remove messages.
             records.adopt(assignment, stream);
         }

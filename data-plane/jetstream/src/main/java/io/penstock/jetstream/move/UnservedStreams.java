@@ -1,7 +1,5 @@
 package io.penstock.jetstream.move;
 
-import io.penstock.consensus.link.ClusterFeature;
-import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
@@ -141,8 +139,7 @@ public final class UnservedStreams {
                 found.stream(),
                 found.account(),
                 group.name());
-        Assignments view = group.assignments();
-        if (stream.generation() != DETACHED && (!group.replicated() || view.supports(ClusterFeature.RENUMBERING))) {
+        if (stream.generation() != DETACHED) {
             renumber(stream, DETACHED, 0, Waiter.NOBODY);
         }
     }

@@ -31,7 +31,7 @@ record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adopt
                 machine,
                 new LeaderRouting(hosts, machine, parts.membership(), joining, rpc, takeover),
                 lists,
-                new AccountInfo(settings.name(), hosts, machine, rpc, parts.statuses(), parts.usage(), parts.meter()),
+                new AccountInfo(settings.name(), hosts, machine, rpc, parts.usage(), parts.meter()),
                 new ClusterChanges(hosts, machine, parts.placer(), lists, queue),
                 takeover,
                 new MetadataReads(machine, rpc));

@@ -286,7 +286,6 @@ public final class ClusterNode implements ClusterMember {
 
     private void step(boolean statusDue) {
         api.takeover().step();
-        parts.statuses().publishAccountChanges();
         if (statusDue) {
             parts.statuses().publish();
         }

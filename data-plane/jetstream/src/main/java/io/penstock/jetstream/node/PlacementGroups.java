@@ -152,7 +152,6 @@ public final class PlacementGroups implements GroupHosting {
                 parts,
                 PlacementGroups::background));
         damage.of(hosted);
-        stores.chunkManifestsWhen(host::mayChunkManifests);
         log.onDivergence((reason, applyLog) -> diverged(group, reason, applyLog));
         LOG.info("opening a replica of group {}", group);
         hosted.start();

@@ -43,7 +43,6 @@ final class SoloStorage {
         this.host = host;
         this.damage = new DamagedStreams(events);
         this.stores = StoreDirectory.open(disk, directory(host.options().storeDirectory(), index), options, damage);
-        stores.chunkManifestsWhen(host::mayChunkManifests);
         long floor = stores.list().stream()
                 .mapToLong(StoreFactory.StoredStream::checkpointIndex)
                 .max()

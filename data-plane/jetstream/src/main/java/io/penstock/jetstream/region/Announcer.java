@@ -212,8 +212,7 @@ final class Announcer implements OwnStreams.Watcher {
         assert OnLoop.check(control.loop());
         headDue = false;
         if (serves()) {
-            rpc.broadcast(
-                    HEAD, new Head(control.options().region(), log.end(), Decisions.recordsSupersession(control)));
+            rpc.broadcast(HEAD, new Head(control.options().region(), log.end(), true));
         }
     }
 

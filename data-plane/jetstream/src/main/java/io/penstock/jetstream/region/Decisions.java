@@ -1,7 +1,6 @@
 package io.penstock.jetstream.region;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.config.Promotion;
@@ -145,13 +144,9 @@ final class Decisions {
         recordPromotions();
     }
 
-    static boolean recordsSupersession(GroupHost control) {
-        return control.assignments() == null || control.assignments().supports(ClusterFeature.SUPERSESSION);
-    }
-
     /** Gives a {@link Supersession} to the streams that other regions' promotions have replaced. */
     private void recordPromotions() {
-        if (own.sure() && recordsSupersession(control) && !recording) {
+        if (own.sure() && !recording) {
             recording = true;
             // A promoted stream goes first, because it tells exactly who the successor is.
             Runnable missed = () -> Slices.forEach(

@@ -1,10 +1,8 @@
 package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.RemoteStreams;
-import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
@@ -150,18 +148,13 @@ final class Handover {
                 afterDecision(info);
             } else if (mode == Mode.RESUMED) {
                 giveUp("the origin has withdrawn its decision");
-            } else if (info.get("superseded_by").has("pending") && canResume()) {
+            } else if (info.get("superseded_by").has("pending")
+                    && StreamRole.of(mirror).isStandby()) {
                 cut(this::checkUpdate);
             } else {
                 copyWithoutCuts();
             }
         });
-    }
-
-    private boolean canResume() {
-        Assignments assignments = pending.account().host().assignments();
-        return StreamRole.of(mirror).isStandby()
-                && (assignments == null || assignments.supports(ClusterFeature.HANDOVER));
     }
 
     // --- a standby that takes cuts ----------------------------------------------------------------------------------

@@ -78,7 +78,6 @@ final class RegionCopy {
             return true;
         }
         return missed != null
-                && Decisions.recordsSupersession(hosts.control())
                 && !missed.unrecorded(
                                 own,
                                 hosts.accounts().get(key.account()).remote().formerNames())

@@ -1,14 +1,11 @@
 package io.penstock.jetstream.region;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.RemoteStreams;
-import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.config.Supersession;
-import io.penstock.jetstream.failover.Uncopied;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.state.header.Headers;
@@ -129,11 +126,6 @@ final class SupersededStreams {
         if (StreamRole.of(stream).isStandby()) {
             pending.answerHere(PromoteRequest.updateTo(pending.call(), stream).withNewRole());
             return;
-        }
-        // A leader of an earlier release would not answer.
-        Assignments assignments = pending.account().host().assignments();
-        if (assignments != null && !assignments.supports(ClusterFeature.DEMOTION)) {
-            throw new JsException(Uncopied.notUpgraded());
         }
         calls.askWithError(
                 pending.account(),

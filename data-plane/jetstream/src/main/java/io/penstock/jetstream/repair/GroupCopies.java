@@ -1,6 +1,5 @@
 package io.penstock.jetstream.repair;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
@@ -94,7 +93,6 @@ public final class GroupCopies implements Copies {
         private final String leader;
         private final long id;
         private final long index;
-        private final boolean inParts = group.supports(ClusterFeature.STATE_PARTS);
 
         Remote(String leader, long id, long index) {
             this.leader = leader;
@@ -104,10 +102,6 @@ public final class GroupCopies implements Copies {
 
         @Override
         public byte[] manifest() throws IOException {
-            return inParts ? manifestInParts() : ask(PeerQuestion.Kind.DESCRIBE.encode(group.name(), id, index));
-        }
-
-        private byte[] manifestInParts() throws IOException {
             byte[] head = PeerQuestion.Kind.DESCRIBE_PART.encode(
                     group.name(), id, index, UUID.randomUUID().toString());
             ReceivedParts received = new ReceivedParts();

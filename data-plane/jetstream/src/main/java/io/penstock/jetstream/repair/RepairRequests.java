@@ -24,8 +24,8 @@ public final class RepairRequests {
                 repairs.diverged(question.stream());
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
-            case DESCRIBE, DESCRIBE_PART, READ -> copy(group, repairs.copies(), answers, question);
-            case MESSAGES, FENCE, REST, REST_PART, ARRIVED, PASS_ON, ARCHIVE_PROBE, LEADER_STATE, NEARLY_FULL ->
+            case DESCRIBE_PART, READ -> copy(group, repairs.copies(), answers, question);
+            case MESSAGES, FENCE, REST_PART, ARRIVED, PASS_ON, ARCHIVE_PROBE, LEADER_STATE, NEARLY_FULL ->
                 throw new IllegalArgumentException("no question of a repair");
         };
     }
@@ -44,8 +44,6 @@ public final class RepairRequests {
                     question.rest().varint(),
                     () -> copies.describe(question.stream(), question.number()));
         }
-        return question.kind() == PeerQuestion.Kind.DESCRIBE
-                ? copies.describe(question.stream(), question.number())
-                : copies.read(question.file(), question.number());
+        return copies.read(question.file(), question.number());
     }
 }

@@ -13,10 +13,8 @@ public final class ExpiryCheck {
     /** The tick gets a later time than the check. */
     private static final long MARGIN_NANOS = 100_000_000L;
 
-    /** Well above what one tick reads: one with a limit, and one without. */
-    private static final int MOST_WITH_LIMIT = 2 * StreamMachine.EXPIRED_PER_TICK;
-
-    private static final int MOST = 11_000;
+    /** Well above what one tick reads. */
+    private static final int MOST = 2 * StreamMachine.EXPIRED_PER_TICK;
 
     private final StreamMessages stream;
 
@@ -28,12 +26,11 @@ public final class ExpiryCheck {
     }
 
     /** Whether a tick may be proposed now. The store reports the damage when it may not. */
-    public boolean passes(long now, boolean limited) {
-        int most = limited ? MOST_WITH_LIMIT : MOST;
+    public boolean passes(long now) {
         try {
-            stream.expiry().peek(now + MARGIN_NANOS, most, stream.store()::timestampOf);
+            stream.expiry().peek(now + MARGIN_NANOS, MOST, stream.store()::timestampOf);
             if (stream.config().maxAge() > 0) {
-                readOldest(now + MARGIN_NANOS - stream.config().maxAge(), most);
+                readOldest(now + MARGIN_NANOS - stream.config().maxAge(), MOST);
             }
             return true;
         } catch (CorruptRecordException e) {

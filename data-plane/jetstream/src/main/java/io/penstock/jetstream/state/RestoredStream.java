@@ -30,7 +30,6 @@ public final class RestoredStream {
     private final Map<String, Long> scheduled = new HashMap<>();
 
     private final UnclaimedMessages.Builder unclaimed = new UnclaimedMessages.Builder();
-    private boolean keepsUnclaimed;
     private boolean mayLackConsumers;
 
     /**
@@ -43,11 +42,6 @@ public final class RestoredStream {
                 0, account, now, config.toBuilder().firstSeq(0).build(), nothing, nothing, false);
         this.now = now;
         mayLackConsumers = config.metadata().containsKey(RESTORED_FROM);
-    }
-
-    /** Allows a list of {@link UnclaimedMessages}, which needs cluster version 16. */
-    public void keepUnclaimed() {
-        keepsUnclaimed = scratch.config().retention() == RetentionPolicy.INTEREST;
     }
 
     /** Notes, before the messages, that the stream had such a list at its backup. */
@@ -88,7 +82,7 @@ public final class RestoredStream {
 
     /** Notes what a message's headers say of it; sequences rise. */
     public void message(long sequence, long timestampNanos, String subject, byte[] block) {
-        if (keepsUnclaimed && mayLackConsumers) {
+        if (mayLackConsumers && scratch.config().retention() == RetentionPolicy.INTEREST) {
             unclaimed.add(sequence, isNeeded(sequence, subject));
         }
         PublishHeaders headers = scratch.intake().restored(sequence, timestampNanos, block, now);

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.Supersession;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.clock.NodeClock;
@@ -221,15 +220,13 @@ final class ExpiryTimer {
         } else if (machine.isVolatile()) {
             machine.expire(now);
             ticked(now);
-        } else if (group.replicated() && !check.passes(now, group.supports(ClusterFeature.EXPIRY_LIMIT))) {
+        } else if (group.replicated() && !check.passes(now)) {
             timer = group.loop().schedule(DAMAGE_PAUSE, this::expired);
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
-            // A node of an earlier release would ignore the limit and remove more.
-            byte[] limit = group.supports(ClusterFeature.EXPIRY_LIMIT) || !group.replicated()
-                    ? new ByteWriter(2).varint(StreamMachine.EXPIRED_PER_TICK).toBytes()
-                    : new byte[0];
+            byte[] limit =
+                    new ByteWriter(2).varint(StreamMachine.EXPIRED_PER_TICK).toBytes();
             group.propose(tick, machine.id(), limit, result -> {
                 // While the log takes nothing, nothing expires; a tick without outcome is seen to by resync.
                 if (!(result instanceof ApplyResult.Refused)) {

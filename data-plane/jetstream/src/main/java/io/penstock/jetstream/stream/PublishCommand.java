@@ -6,7 +6,6 @@ import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.ManagementSubjects;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
@@ -288,8 +287,6 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         String problem = inBatch() ? "a batch cannot have them" : producer.problem();
         if (problem != null) {
             refuse(OwnError.PRODUCER_INVALID.of("invalid producer headers: " + problem));
-        } else if (!stream.group().supports(ClusterFeature.PRODUCER_HEADERS)) {
-            refuse(OwnError.CLUSTER_NOT_UPGRADED.of("producer headers need all servers of the cluster to be upgraded"));
         }
     }
 

@@ -4,7 +4,6 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.account.RemoteStreams;
@@ -357,9 +356,7 @@ final class PublishPipeline {
     }
 
     private boolean usesMoveMarks() {
-        return writer.group().clustered()
-                && !writer.account().loopContext().regional()
-                && writer.group().assignments().supports(ClusterFeature.MOVE_MARKS);
+        return writer.group().clustered() && !writer.account().loopContext().regional();
     }
 
     /** Runs after the stream has subscribed, so that every marked publish reaches it. */

@@ -33,7 +33,7 @@ class BatcherTest {
     void aLingerDelaysNeitherTheFirstEntryNorAFullOne() {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
-        Batcher batcher = new Batcher(loop, log, () -> false, 5_000);
+        Batcher batcher = new Batcher(loop, log, 5_000);
         log.start(
                 new TestingIdleMachine() {
                     @Override
@@ -64,7 +64,7 @@ class BatcherTest {
     void aSecondRecordOverlapsTheFirstOnlyWhenTheReplicasAreFarApart(long roundTripNanos, boolean overlaps) {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
-        Batcher batcher = new Batcher(loop, log, () -> false, 0);
+        Batcher batcher = new Batcher(loop, log, 0);
         log.start(
                 new TestingIdleMachine() {
                     @Override
@@ -106,7 +106,7 @@ class BatcherTest {
     void aRecordDoesNotWaitBehindTheBacklogOfAnotherAccount() {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
-        Batcher batcher = new Batcher(loop, log, () -> false, 0);
+        Batcher batcher = new Batcher(loop, log, 0);
         List<String> order = new ArrayList<>();
         log.start(
                 new TestingIdleMachine() {
@@ -143,7 +143,7 @@ class BatcherTest {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
         log.start(new TestingIdleMachine(), 0);
-        Batcher batcher = new Batcher(loop, log, () -> false, 0);
+        Batcher batcher = new Batcher(loop, log, 0);
         for (int i = 0; i < 96; i++) {
             batcher.add("A", new byte[] {(byte) RecordType.CONSUMER_PUT.code()}, FORCED);
         }
@@ -158,7 +158,7 @@ class BatcherTest {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
         log.start(new TestingIdleMachine(), 0);
-        Batcher batcher = new Batcher(loop, log, () -> false, 0);
+        Batcher batcher = new Batcher(loop, log, 0);
         for (Waiter waiter : records) {
             batcher.add("A", new byte[1], waiter);
         }

@@ -36,7 +36,6 @@ class RestoredInterestTest {
         stream = TestingRecords.stream(fields, true);
         stream.place(new StreamPlacement(0, 0, Phase.IMPORTING, 0));
         RestoredStream restored = new RestoredStream("A", stream.config(), START);
-        restored.keepUnclaimed();
         restored.consumer("own", own.config(), own.progress(), 6, 0);
         ByteWriter messages = new ByteWriter(64);
         for (int sequence = 1; sequence <= 6; sequence++) {

@@ -52,7 +52,6 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
 
     private final FileStreamStore store;
     private final StoreContext context;
-    private final boolean mayChunk;
     private final List<Frozen> frozen = new ArrayList<>();
     private final List<Unforced> forcing = new ArrayList<>();
     private List<Compaction> compactions = List.of();
@@ -73,7 +72,6 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     FileCheckpoint(FileStreamStore store) {
         this.store = store;
         this.context = store.context;
-        this.mayChunk = context.chunkedManifests.getAsBoolean();
     }
 
     /** Loop: takes a block as it is now. */
@@ -176,7 +174,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
             compaction.run();
         }
         subjects.write();
-        store.manifests.write(head.with(attachment.get(), entries), mayChunk);
+        store.manifests.write(head.with(attachment.get(), entries));
         store.checkpointIndex = head.appliedIndex();
         store.home.checkpointed(store);
         store.obsolete.delete(context.disk, gone);

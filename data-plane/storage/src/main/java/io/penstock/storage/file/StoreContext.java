@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 
 /** What the file stores of one loop share. */
 public final class StoreContext {
@@ -23,9 +22,6 @@ public final class StoreContext {
     final IndexMemory memory;
     public final LongAdder usedBytes = new LongAdder();
     public final DamagedFiles damagedFiles = new DamagedFiles();
-
-    /** Whether large manifests may be written in chunks. Asked on the loop. */
-    public BooleanSupplier chunkedManifests = () -> false;
 
     /** Whether checkpoints pause between their writes. Any thread. */
     public volatile boolean pacedCheckpoints;

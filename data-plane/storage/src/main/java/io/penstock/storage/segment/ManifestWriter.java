@@ -62,13 +62,13 @@ public final class ManifestWriter {
     }
 
     /** Makes a manifest durable. After a failure or a crash, each file holds this manifest or the one it held before. */
-    public void write(Manifest manifest, boolean mayChunk) throws IOException {
+    public void write(Manifest manifest) throws IOException {
         ChunkTable previous = durable;
         durable = null;
         byte[][] parts = manifest.encodeParts();
         long size = Arrays.stream(parts).mapToLong(part -> part.length).sum();
         ChunkTable table = null;
-        if (mayChunk && size >= (long) MIN_CHUNKS * chunkBytes) {
+        if (size >= (long) MIN_CHUNKS * chunkBytes) {
             List<Content> contents = split(parts);
             Append append = previous != null && endsAsWritten(previous) ? plan(previous, contents) : null;
             if (append == null || append.table.fileBytes() > MAX_GROWTH * size) {

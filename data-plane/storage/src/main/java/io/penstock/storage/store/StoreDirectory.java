@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -98,15 +97,6 @@ public final class StoreDirectory implements StoreFactory {
             throw new StorageException("cannot open " + root + ": " + e.getMessage(), e);
         }
         return directory;
-    }
-
-    /**
-     * Lets checkpoints write large manifests in chunks, which earlier releases cannot read. Called before a stream is opened.
-     *
-     * @param allowed asked on the loop at each checkpoint
-     */
-    public void chunkManifestsWhen(BooleanSupplier allowed) {
-        context.chunkedManifests = allowed;
     }
 
     /**

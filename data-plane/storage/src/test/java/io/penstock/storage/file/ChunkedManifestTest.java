@@ -11,7 +11,6 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingByteCounter;
 import io.penstock.storage.disk.TestingDisk;
-import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
@@ -32,12 +31,10 @@ class ChunkedManifestTest {
     private final TestingIndexThreads threads = new TestingIndexThreads();
     private final TestingDisk disk = new TestingDisk();
     private StoreDirectory directory;
-    private boolean allowed = true;
 
     private StoreDirectory directory(Disk on) {
         StoreOptions options = new StoreOptions(1 << 20, 65_536, 65_536, threads.memory(64 << 20), 8, 128);
         directory = StoreDirectory.open(on, ROOT, options, metrics);
-        directory.chunkManifestsWhen(() -> allowed);
         return directory;
     }
 
@@ -98,16 +95,6 @@ class ChunkedManifestTest {
             checkpoint(store, 200_000, 10);
             assertThat(chunkFiles(disk)).isEmpty();
         }
-    }
-
-    @Test
-    void theReleasedFormatIsWrittenUntilChunksAreAllowed() throws IOException {
-        allowed = false;
-        try (StreamStore store = open(disk)) {
-            checkpoint(store, 1, LARGE);
-        }
-        assertThat(Manifest.decode(disk.bytes(disk.files(Manifest.NAME).getFirst())))
-                .isNotNull();
     }
 
     @ParameterizedTest

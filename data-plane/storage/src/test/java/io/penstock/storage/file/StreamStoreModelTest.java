@@ -79,7 +79,6 @@ class StreamStoreModelTest {
                 : new StoreOptions(4096, 300, 600, threads.memory(3000), 2, 6);
         StoreDirectory directory =
                 StoreDirectory.open(kind.over(disk, ROOT), ROOT, options.withArchive(uploader.archive), metrics);
-        directory.chunkManifestsWhen(() -> schedule.nextInt(10) > 0);
         return directory;
     }
 

@@ -2,7 +2,6 @@ package io.penstock.protocol.mqtt;
 
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -25,11 +24,6 @@ public final class MqttTopics {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private MqttTopics() {}
-
-    /** Whether a valid topic or filter has a character that becomes an escape. Release 0.3 refuses those. */
-    public static boolean needsEscapes(String topic) {
-        return topic.contains(" ") || Arrays.stream(topic.split("/", -1)).anyMatch(MqttTopics::isSubjectWildcard);
-    }
 
     /** The queue group of a whole {@code $share/} filter, in wire bytes. No valid filter has text after a {@code #}. */
     public static String toQueueGroup(String sharedFilter) {

@@ -39,8 +39,7 @@ public final class AvroParser {
     /** A schema, and its JSON with full names and primitives in their short form. */
     private record Parsed(Schema schema, JsonNode normalised) {}
 
-    /** @param irregular whether it breaks Avro's rules for names, or repeats a type of one of its references */
-    public record Result(Schema schema, JsonNode normalised, boolean irregular) {}
+    public record Result(Schema schema, JsonNode normalised) {}
 
     public enum Rules {
         NEW,
@@ -59,8 +58,6 @@ public final class AvroParser {
 
     /** The types of earlier files that this one defines again, with their new declarations. */
     private final List<Repeated> repeated = new ArrayList<>();
-
-    private boolean irregular;
 
     private record Repeated(Schema earlier, JsonNode declaration) {}
 
@@ -83,13 +80,11 @@ public final class AvroParser {
         Schema.setNameValidator(NameValidator.NO_VALIDATION);
         try {
             Map<String, Schema> named = new HashMap<>();
-            boolean irregular = false;
             for (Definition imported : new LinkedHashSet<>(imports.values())) {
                 JsonSource text = JsonSource.read(imported.content(), budget);
-                irregular |= new AvroParser(text, named, budget, Rules.IMPORTED).file().irregular;
+                new AvroParser(text, named, budget, Rules.IMPORTED).file();
             }
-            Result own = new AvroParser(source, named, budget, rules).file();
-            return new Result(own.schema, own.normalised, irregular || own.irregular);
+            return new AvroParser(source, named, budget, rules).file();
         } finally {
             Schema.setNameValidator(before);
         }
@@ -117,7 +112,7 @@ public final class AvroParser {
                 throw source.mistake(one.declaration, "type '" + name + "' is defined differently in a reference");
             }
         }
-        return new Result(parsed.schema, parsed.normalised, irregular || !repeated.isEmpty());
+        return new Result(parsed.schema, parsed.normalised);
     }
 
     /** Returns what decides a named type's encoding. The named types within it are compared on their own. */
@@ -253,7 +248,6 @@ public final class AvroParser {
         String[] parts = name.split("\\.", -1);
         for (int i = 0; i < parts.length - 1; i++) {
             // Avro's Java library does not check namespaces, and Debezium derives them from topic names.
-            irregular |= !isName(parts[i]);
             if (rules == Rules.NEW && !NAMESPACE_PART.matcher(parts[i]).matches()) {
                 throw source.mistake(
                         node, "'" + parts[i] + "' is not part of a namespace: use letters, digits, _ and -");
@@ -272,11 +266,8 @@ public final class AvroParser {
     }
 
     private String identifier(JsonNode at, String name) {
-        if (!isName(name)) {
-            if (rules == Rules.NEW || name.isEmpty()) {
-                throw source.mistake(at, "'" + name + "' is not a name: use letters, digits and _, and no digit first");
-            }
-            irregular = true;
+        if (!isName(name) && (rules == Rules.NEW || name.isEmpty())) {
+            throw source.mistake(at, "'" + name + "' is not a name: use letters, digits and _, and no digit first");
         }
         return name;
     }

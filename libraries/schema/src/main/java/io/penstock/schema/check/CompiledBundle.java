@@ -79,20 +79,11 @@ public final class CompiledBundle {
 
     private final Bundle bundle;
     private final long memoryBytes;
-    private final String newSyntax;
-    private final boolean longPropertyNames;
     private final Map<String, Choices> byFilter = new HashMap<>();
 
     private CompiledBundle(Bundle bundle, Map<Integer, CompiledSchema> compiled, long memoryBytes) {
         this.bundle = bundle;
         this.memoryBytes = memoryBytes;
-        longPropertyNames = compiled.values().stream().anyMatch(CompiledSchema::hasLongPropertyNames);
-        newSyntax = bundle.versions().stream()
-                .filter(version -> compiled.get(version.id()).newSyntax() != null)
-                .map(version -> version.name() + " v" + version.version() + " has "
-                        + compiled.get(version.id()).newSyntax())
-                .findFirst()
-                .orElse(null);
         Map<String, Map<Integer, Entry>> byName = new HashMap<>();
         for (Version version : bundle.versions()) {
             byName.computeIfAbsent(version.name(), _ -> new HashMap<>())
@@ -164,16 +155,6 @@ public final class CompiledBundle {
     /** Returns an estimate of the heap that the bundle and its compiled schemas keep. */
     public long memoryBytes() {
         return memoryBytes;
-    }
-
-    /** Whether a pattern has Unicode properties that nodes of release 0.4.0 cannot compile. */
-    public boolean hasLongPropertyNames() {
-        return longPropertyNames;
-    }
-
-    /** Names a version that nodes of release 0.3.0 cannot compile, with the reason, or returns null. */
-    public String newSyntax() {
-        return newSyntax;
     }
 
     /**

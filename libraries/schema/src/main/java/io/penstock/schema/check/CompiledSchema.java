@@ -32,15 +32,7 @@ public final class CompiledSchema {
         PayloadType select(Framing framing, String messageType, Input payload);
     }
 
-    private record Form(Selector selector, String newSyntax, boolean longPropertyNames) {
-        Form(Selector selector, String newSyntax) {
-            this(selector, newSyntax, false);
-        }
-    }
-
     private final SchemaType type;
-    private final String newSyntax;
-    private final boolean longPropertyNames;
     private final Selector selector;
     private final long memoryBytes;
 
@@ -50,14 +42,11 @@ public final class CompiledSchema {
         budget.spendBytes(definition.bytesWith(imports));
         String content = definition.content();
         type = definition.type();
-        Form form = switch (type) {
+        selector = switch (type) {
             case AVRO -> avro(AvroParser.parse(JsonSource.read(content, budget), imports, budget));
             case JSON -> json(JsonCompiler.compile(JsonSource.read(content, budget), imports, budget));
             case PROTOBUF -> protobuf(new ProtoLinker(imports, budget), content, budget);
         };
-        selector = form.selector;
-        newSyntax = form.newSyntax;
-        longPropertyNames = form.longPropertyNames;
         memoryBytes = budget.used() * Budget.STEP_BYTES;
     }
 
@@ -66,21 +55,18 @@ public final class CompiledSchema {
         return Budget.bounded("compile", () -> new CompiledSchema(definition, definition.imports(known)));
     }
 
-    private static Form avro(AvroParser.Result parsed) {
+    private static Selector avro(AvroParser.Result parsed) {
         AvroType plain = new AvroType(parsed.schema());
         PayloadType framed = plain.underConfluentFraming();
-        return new Form(
-                (framing, _, _) -> framing == Framing.CONFLUENT ? framed : plain,
-                parsed.irregular() ? "a name outside Avro's rules or a type that its references repeat" : null);
+        return (framing, _, _) -> framing == Framing.CONFLUENT ? framed : plain;
     }
 
-    private static Form json(JsonType type) {
-        return new Form((_, _, _) -> type, type.newSyntax(), type.hasLongPropertyNames());
+    private static Selector json(JsonType type) {
+        return (_, _, _) -> type;
     }
 
-    private static Form protobuf(ProtoLinker linker, String content, Budget budget) {
-        ProtoFile file = new ProtoFile(linker.link(content), budget);
-        return new Form(among(file), linker.usesStandardVariant() ? "an import of " + ProtoLinker.VARIANT_FILE : null);
+    private static Selector protobuf(ProtoLinker linker, String content, Budget budget) {
+        return among(new ProtoFile(linker.link(content), budget));
     }
 
     private static Selector among(ProtoFile file) {
@@ -103,15 +89,6 @@ public final class CompiledSchema {
     /** Returns an estimate of the heap that this schema keeps. */
     public long memoryBytes() {
         return memoryBytes;
-    }
-
-    /** Describes what nodes of release 0.3.0 cannot compile in this schema, or returns null. */
-    String newSyntax() {
-        return newSyntax;
-    }
-
-    boolean hasLongPropertyNames() {
-        return longPropertyNames;
     }
 
     /** Consumes the payload's framing. */

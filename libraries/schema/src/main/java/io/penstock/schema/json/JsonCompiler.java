@@ -71,7 +71,6 @@ public final class JsonCompiler {
     private final Deque<RefValidator> unresolved = new ArrayDeque<>();
     private final List<UnionKeyword> unions = new ArrayList<>();
     private boolean collectsAnnotations;
-    private boolean usesIdsInDefs;
 
     private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget) {
         this.source = source;
@@ -119,7 +118,7 @@ public final class JsonCompiler {
                 targets.put(ref.getParentSchema().getSchemaNode(), target.getSchemaNode());
                 unresolved.remove();
             }
-            return withIndexedUnions(new JsonType(root, schemas, targets, patterns, usesIdsInDefs));
+            return withIndexedUnions(new JsonType(root, schemas, targets, patterns));
         } catch (RuntimeException e) {
             JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
             throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
@@ -271,7 +270,6 @@ public final class JsonCompiler {
             if (!id.equals(definition.path("$id").textValue())) {
                 return Optional.empty();
             }
-            usesIdsInDefs = true;
             return Optional.of(definition.toString());
         }
 

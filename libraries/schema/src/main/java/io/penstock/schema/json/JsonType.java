@@ -21,15 +21,12 @@ public final class JsonType implements PayloadType {
     private final IdentityHashMap<JsonNode, Schema> schemas;
     private final IdentityHashMap<JsonNode, JsonNode> targets;
     private final Map<String, BoundedPattern> patterns;
-    private final boolean usesIdsInDefs;
 
     JsonType(
             Schema root,
             IdentityHashMap<JsonNode, Schema> schemas,
             IdentityHashMap<JsonNode, JsonNode> targets,
-            Map<String, BoundedPattern> patterns,
-            boolean usesIdsInDefs) {
-        this.usesIdsInDefs = usesIdsInDefs;
+            Map<String, BoundedPattern> patterns) {
         this.root = root;
         this.schemas = schemas;
         this.targets = targets;
@@ -49,18 +46,6 @@ public final class JsonType implements PayloadType {
     public void writeJson(Input payload, Budget budget, JsonGenerator out) throws IOException {
         JsonTrees.readPayload(payload, budget);
         out.writeRawValue(new String(payload.copy(), StandardCharsets.UTF_8));
-    }
-
-    /** Describes what nodes of release 0.3.0 cannot compile in this schema, or returns null. */
-    public String newSyntax() {
-        if (patterns.values().stream().anyMatch(BoundedPattern::isBeyondRe2)) {
-            return "a pattern with lookaround or emoji properties";
-        }
-        return usesIdsInDefs ? "a $ref to an $id in $defs under an earlier draft" : null;
-    }
-
-    public boolean hasLongPropertyNames() {
-        return patterns.values().stream().anyMatch(BoundedPattern::hasLongPropertyNames);
     }
 
     Subschema root() {

@@ -4,7 +4,6 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.penstock.schema.format.Budget;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -35,8 +34,6 @@ public final class BoundedPattern {
 
     private final String source;
     private final long buildSteps;
-    private final boolean beyondRe2;
-    private final boolean longPropertyNames;
 
     /** Built by the first match, because a check can pause and compiling cannot. Threads may each build one. */
     private volatile Automaton automaton;
@@ -44,13 +41,11 @@ public final class BoundedPattern {
     /** Throws {@link IllegalArgumentException} for a pattern that cannot be used. */
     public BoundedPattern(String source, Budget budget) {
         requireSize(source.length());
-        List<String> tokens = new ArrayList<>();
         StringBuilder withoutLookaround = new StringBuilder();
         Size size = new Size();
         for (Matcher token = TOKEN.matcher(source); token.find(); ) {
             size.add(token);
-            tokens.add(translate(token.group()));
-            withoutLookaround.append(LOOKAROUND.contains(token.group()) ? "(?:" : tokens.getLast());
+            withoutLookaround.append(LOOKAROUND.contains(token.group()) ? "(?:" : translate(token.group()));
         }
         String forRe2 = EMOJI_PROPERTY.matcher(withoutLookaround).replaceAll("Z");
         long unicodeClasses = source.split("\\\\[pP]", -1).length - 1L;
@@ -60,14 +55,12 @@ public final class BoundedPattern {
                 .replaceAll(escape -> escape.group(1) != null && UnicodeProperties.jdkClass(escape.group(1)) != null
                         ? "\\\\pZ"
                         : "$0");
-        longPropertyNames = !known.equals(forRe2);
         try {
             var _ = Pattern.compile(known);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
                     "the pattern is not valid in RE2: " + e.getDescription() + ": " + e.getPattern(), e);
         }
-        beyondRe2 = !forRe2.equals(String.join("", tokens));
         this.source = source;
     }
 
@@ -82,16 +75,6 @@ public final class BoundedPattern {
             budget.pace(buildSteps);
         }
         return automaton.find(value, budget);
-    }
-
-    /** Whether the pattern has lookaround or emoji properties. */
-    public boolean isBeyondRe2() {
-        return beyondRe2;
-    }
-
-    /** Whether the pattern has one of the {@link UnicodeProperties}. */
-    public boolean hasLongPropertyNames() {
-        return longPropertyNames;
     }
 
     private static String translate(String token) {

@@ -21,7 +21,7 @@ public final class ProtoLinker {
     /** The name of every stored file, as in Confluent's registry. An imported file takes its reference's name. */
     public static final String FILE_NAME = "default";
 
-    public static final String VARIANT_FILE = "confluent/type/variant.proto";
+    static final String VARIANT_FILE = "confluent/type/variant.proto";
     public static final String NO_EDITIONS = "Protobuf editions are not supported; use syntax proto2 or proto3";
     public static final String NO_GROUPS = "groups are not supported; use a nested message";
 
@@ -30,7 +30,6 @@ public final class ProtoLinker {
 
     private final Map<String, FileDescriptor> linked = new HashMap<>();
     private final Budget budget;
-    private boolean usesStandardVariant;
 
     public ProtoLinker(Map<String, Definition> imports, Budget budget) {
         this.budget = budget;
@@ -67,7 +66,6 @@ public final class ProtoLinker {
                                     + (found == null ? "needs a reference of that name" : "appears twice"));
                 }
                 imports.add(found);
-                usesStandardVariant |= path.equals(VARIANT_FILE) && !linked.containsKey(path);
             }
             return FileDescriptor.buildFrom(
                     file.toBuilder().setName(name).build(), imports.toArray(FileDescriptor[]::new));
@@ -76,11 +74,6 @@ public final class ProtoLinker {
         } catch (IllegalArgumentException | IndexOutOfBoundsException | UnsupportedOperationException e) {
             throw SchemaException.invalid("malformed descriptor: " + e.getMessage());
         }
-    }
-
-    /** Whether a linked file imports {@link #VARIANT_FILE} without a reference. */
-    public boolean usesStandardVariant() {
-        return usesStandardVariant;
     }
 
     /** Linking gives each symbol its full name, which can take far more memory than the file. */

@@ -12,7 +12,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.raft.election.Attempt;
 import io.penstock.consensus.raft.election.Candidacy;
 import io.penstock.consensus.raft.election.Candidacy.VoteRequest;
@@ -97,14 +96,11 @@ final class Elections implements ElectionRules {
     }
 
     @Override
-    public int stepDownMillis(int standard) {
+    public int stepDownMillis() {
         if (needsUncountedVoter()) {
             return -1;
         }
-        boolean olderVoter = state.members().voters().stream()
-                .mapToInt(node.links()::version)
-                .anyMatch(version -> version > 0 && !ClusterFeature.WAITING_LEADERS.isSupportedBy(version));
-        return olderVoter ? standard : millis(candidacy.stepDownNanos(System.nanoTime()));
+        return millis(candidacy.stepDownNanos(System.nanoTime()));
     }
 
     /** SOFAJRaft takes such a voter's answers to its probes for signs of life, and would lead without a majority for ever. */

@@ -1,7 +1,6 @@
 package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.log.AppliedEntries.Applied;
 import io.penstock.consensus.raft.log.EntryCodec;
@@ -128,8 +127,7 @@ public final class LeaderCheck {
     private void ask(Leader leader) {
         Applied applied = applied();
         SnapshotMeta mark = state.marks().last();
-        if (!ClusterFeature.STORE_CHECKS.isSupportedBy(node.links().version(leader.node()))
-                || (mark == null && applied.index() == 0)) {
+        if (mark == null && applied.index() == 0) {
             answered(leader, "");
             return;
         }

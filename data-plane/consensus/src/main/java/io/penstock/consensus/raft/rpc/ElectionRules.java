@@ -7,8 +7,8 @@ public interface ElectionRules {
     /** The silence after which a follower forgets its leader and grants pre-votes. */
     int electionMillis();
 
-    /** The time without a majority after which a leader steps down, in place of SOFAJRaft's {@code standard}. */
-    int stepDownMillis(int standard);
+    /** The time without a majority after which a leader steps down. */
+    int stepDownMillis();
 
     /** Whether a leader's lease may rest on this replica, which therefore must not stand. */
     boolean boundToLeader();

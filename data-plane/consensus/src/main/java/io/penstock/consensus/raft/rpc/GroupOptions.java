@@ -52,7 +52,7 @@ public final class GroupOptions extends NodeOptions {
     /** Decides only when a leader steps down: reads never use SOFAJRaft's lease. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return rules.stepDownMillis(super.getLeaderLeaseTimeoutMs());
+        return rules.stepDownMillis();
     }
 
     ElectionRules rules() {

@@ -1,7 +1,5 @@
 package io.penstock.jetstream.api.catalog;
 
-import io.penstock.consensus.link.ClusterFeature;
-import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
@@ -50,10 +48,6 @@ final class ArchiveChecks {
     private static void checkAvailable(HostedAccount account, ArchivePolicy policy) {
         if (account.host().options().archive() == null) {
             throw refusal(policy, "needs an object store, and the operator has not configured jetstream.archive");
-        }
-        Assignments assignments = account.host().assignments();
-        if (assignments != null && !assignments.supports(ClusterFeature.ARCHIVING)) {
-            throw refusal(policy, "not supported until every server of the cluster is upgraded");
         }
         if (account.limits() != null && account.limits().archiveBytes() == 0) {
             throw refusal(

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.api.catalog;
 
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
@@ -17,7 +16,6 @@ import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.config.Supersession;
-import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
@@ -29,7 +27,6 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
-import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -195,25 +192,6 @@ public final class StreamAdmission {
     }
 
     private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
-        Assignments assignments = account.host().assignments();
-        String feature = StreamConfigRules.newFeature(config);
-        if (feature != null && assignments != null && !assignments.supports(ClusterFeature.SOURCING)) {
-            throw JsError.STREAM_INVALID_CONFIG.raise(
-                    feature + " not supported until every server of the cluster is upgraded");
-        }
-        if (StreamRole.of(config).isStandby()
-                && assignments != null
-                && !assignments.supports(ClusterFeature.FAILOVER)) {
-            throw FailoverService.notUpgraded();
-        }
-        if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.supports(ClusterFeature.MQTT)) {
-            throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT needs all servers of the cluster to be upgraded");
-        }
-        if (MqttStreams.DEAD_LETTERS.equals(config.name())
-                && assignments != null
-                && !assignments.supports(ClusterFeature.MQTT_DEAD_LETTERS)) {
-            throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT dead letters need all servers to be upgraded");
-        }
         return new StreamConfigRules(
                 account.host().options(),
                 limits(account, Math.max(1, config.numReplicas())),

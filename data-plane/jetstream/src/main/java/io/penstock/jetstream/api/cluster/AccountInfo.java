@@ -4,7 +4,6 @@ import io.penstock.jetstream.api.catalog.InFlight;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
-import io.penstock.jetstream.cluster.membership.StatusExchange;
 import io.penstock.jetstream.cluster.meta.AccountIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
@@ -14,7 +13,6 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.loop.Countdown;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /** Answers {@code $JS.API.INFO} with what an account uses on all nodes. Owned by the control loop. */
 public final class AccountInfo {
@@ -28,22 +26,14 @@ public final class AccountInfo {
     private final String self;
     private final MetaMachine machine;
     private final PeerRpc rpc;
-    private final StatusExchange statuses;
     private final GroupUsage usage;
     private final InFlight inFlight = new InFlight(MAX_IN_FLIGHT);
 
     public AccountInfo(
-            String self,
-            GroupHosts hosts,
-            MetaMachine machine,
-            PeerRpc rpc,
-            StatusExchange statuses,
-            GroupUsage usage,
-            ContentsMeter meter) {
+            String self, GroupHosts hosts, MetaMachine machine, PeerRpc rpc, GroupUsage usage, ContentsMeter meter) {
         this.self = self;
         this.machine = machine;
         this.rpc = rpc;
-        this.statuses = statuses;
         this.usage = usage;
         rpc.onRequest(
                 PeerRequest.AccountUsage.class,
@@ -68,20 +58,10 @@ public final class AccountInfo {
         measured.start();
     }
 
-    /** A node of the first release cannot measure one account, so it is asked for its whole status. */
     private void measure(String node, String account, Runnable done) {
-        PeerRequest.AccountUsage request = new PeerRequest.AccountUsage(account);
-        if (rpc.supports(node, request)) {
-            ask(node, request, reply -> usage.report(account, reply.groups()), done);
-        } else {
-            ask(node, new PeerRequest.Status(), status -> statuses.received(node, status), done);
-        }
-    }
-
-    private <R> void ask(String node, PeerRequest<R> request, Consumer<R> answered, Runnable done) {
-        rpc.ask(node, request, TIMEOUT, (reply, failure) -> {
+        rpc.ask(node, new PeerRequest.AccountUsage(account), TIMEOUT, (reply, failure) -> {
             if (reply != null) {
-                answered.accept(reply);
+                usage.report(account, reply.groups());
             }
             done.run();
         });

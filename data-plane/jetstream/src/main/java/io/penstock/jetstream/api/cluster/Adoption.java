@@ -1,7 +1,6 @@
 package io.penstock.jetstream.api.cluster;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -176,7 +175,7 @@ public final class Adoption {
         if (existing != null) {
             records.add(new MetaRecord.StreamDeleted(request.account(), name, request.replaces()));
         }
-        records.add(record(hosts.control(), request.group(), stream));
+        records.add(record(request.group(), stream));
         machine.propose(records, new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {
@@ -200,10 +199,10 @@ public final class Adoption {
     }
 
     /** A move gives a stream the creation time of its assignment, and its copies take another time for another stream. */
-    static MetaRecord record(GroupHost control, String group, PeerRequest.Adopt stream) {
-        long created = control.assignments().supports(ClusterFeature.CREATION_TIMES) ? stream.created() : 0;
+    static MetaRecord record(String group, PeerRequest.Adopt stream) {
         byte[] config = JetStreamJson.write(stream.config());
-        return new MetaRecord.StreamSet(stream.account(), stream.config().name(), 0, config, group, null, created);
+        return new MetaRecord.StreamSet(
+                stream.account(), stream.config().name(), 0, config, group, null, stream.created());
     }
 
     private void take(String node, PeerRequest.Adopt offer, Runnable done) {
@@ -218,7 +217,7 @@ public final class Adoption {
                 config.name(),
                 offer.account(),
                 node);
-        MetaRecord record = record(hosts.control(), SoloNames.group(node), offer);
+        MetaRecord record = record(SoloNames.group(node), offer);
         machine.propose(List.of(record), MetaMachine.Outcome.always(done));
     }
 }

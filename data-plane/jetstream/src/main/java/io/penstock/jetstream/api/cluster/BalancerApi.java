@@ -45,7 +45,7 @@ public final class BalancerApi {
         return body.cluster().isEmpty() || body.cluster().equals(cluster);
     }
 
-    /** @throws JsException for an unknown action or node, or a pause before all nodes are upgraded */
+    /** @throws JsException for an unknown action or node */
     void handle(String action, Body body, Consumer<ObjectNode> reply) {
         Runnable answer = () -> {
             if (machine.leading()) {
@@ -57,20 +57,13 @@ public final class BalancerApi {
             return;
         }
         MetaRecord change = switch (action) {
-            case "PAUSE" -> pause(true);
-            case "RESUME" -> pause(false);
+            case "PAUSE" -> new MetaRecord.BalancerPaused(true);
+            case "RESUME" -> new MetaRecord.BalancerPaused(false);
             case "DRAIN" -> change(body.node(), NodeEntry.State.DRAINING);
             case "CANCEL_DRAIN" -> change(body.node(), NodeEntry.State.MEMBER);
             default -> throw JsError.BAD_REQUEST.raise();
         };
         machine.propose(List.of(change), changed -> answer.run());
-    }
-
-    private MetaRecord pause(boolean paused) {
-        if (!balancer.available()) {
-            throw JsError.STREAM_GENERAL_ERROR.raise("the balancer starts once all nodes are upgraded");
-        }
-        return new MetaRecord.BalancerPaused(paused);
     }
 
     private MetaRecord change(String node, NodeEntry.State state) {

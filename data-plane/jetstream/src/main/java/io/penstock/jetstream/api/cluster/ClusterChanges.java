@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.NotProposedException;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.account.StreamDirectory;
@@ -223,8 +222,7 @@ public final class ClusterChanges {
             long bytes = allowance == 0 ? all : Math.min(all, allowance);
             CompletableFuture<Void> measured = new CompletableFuture<>();
             var _ = measured.thenRun(() -> change.on(hosts.control(), _ -> next.accept(bytes)));
-            if (machine.state().supports(ClusterFeature.BALANCING)
-                    && placer.room().isTight(bytes)) {
+            if (placer.room().isTight(bytes)) {
                 placer.room().afterMeasurement(() -> measured.complete(null));
                 hosts.control().loop().schedule(MAX_MEASUREMENT_NANOS, () -> measured.complete(null));
             } else {

@@ -115,7 +115,7 @@ final class RestoredInCluster implements RestoreTarget {
         // The creation time is final, so any loop may read it.
         var stream = new PeerRequest.Adopt(
                 account.name(), localConfig(), restored.stream().created());
-        MetaRecord record = Adoption.record(host, solo(), stream);
+        MetaRecord record = Adoption.record(solo(), stream);
         machine.propose(List.of(record), new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.api.consumer;
 
 import io.penstock.broker.account.ConnectorSubjects;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.request.AuditEvents;
@@ -20,7 +19,6 @@ import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.context.ReservedSlots;
-import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
@@ -117,9 +115,6 @@ public final class ConsumerCreation {
         StreamLeader stream = Calls.stream(call, streamName);
         if (!ConsumerRules.counts(asked)) {
             SourcingConsumers.checkIdentity(call, stream);
-            if (ConsumerRules.feedsFailover(asked) && !stream.group().supports(ClusterFeature.FAILOVER)) {
-                throw FailoverService.notUpgraded();
-            }
             asked = SourcingConsumers.adapt(
                     asked,
                     stream.machine(),
@@ -217,9 +212,6 @@ public final class ConsumerCreation {
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {
             rules.checkMetadata(config, stored);
-            ConsumerConfigRules.checkWorkerSettings(
-                    config, stored, stream.group().supports(ClusterFeature.WORKER_SETTINGS));
-            ConsumerConfigRules.checkRelease(config, stream.group().supports(ClusterFeature.CONSUMER_FEATURES));
         }
         if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters() || inheritsDeadLetters(stored, asked, config)) {
             admit(call, stream, id, config, action);

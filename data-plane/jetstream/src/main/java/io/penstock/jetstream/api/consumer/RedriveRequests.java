@@ -3,7 +3,6 @@ package io.penstock.jetstream.api.consumer;
 import static io.penstock.jetstream.api.consumer.ConsumerRequests.badRequest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
@@ -102,7 +101,7 @@ public final class RedriveRequests {
     private static Selection select(
             ApiCall call, StreamLeader stream, ConsumerState consumer, Requests.RedriveRequest request) {
         String subject = consumer.features().deadLetterSubject();
-        if (subject.isEmpty() || !stream.group().supports(ClusterFeature.CONSUMER_FEATURES)) {
+        if (subject.isEmpty()) {
             throw badRequest("consumer " + consumer.name() + " has no " + ConsumerFeatures.DEAD_LETTER_SUBJECT);
         }
         StreamLookup streams = new StreamLookup(stream.group(), stream.account());

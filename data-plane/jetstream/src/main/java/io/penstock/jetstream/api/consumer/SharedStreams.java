@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.consumer;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.config.MetadataFlag;
@@ -66,9 +65,6 @@ public final class SharedStreams {
         }
         if (stream.machine().config().retention() != RetentionPolicy.LIMITS) {
             throw JsError.CONSUMER_CREATE.raise("a shared stream needs limits retention");
-        }
-        if (!stream.group().supports(ClusterFeature.SOURCING)) {
-            throw JsError.CONSUMER_CREATE.raise("shares can be used once all nodes of the cluster run this release");
         }
         ConsumerConfig asked = JetStreamJson.read(call.body(), Requests.ConsumerCreate.class, false)
                 .config();

@@ -1,8 +1,6 @@
 package io.penstock.jetstream.api.request;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.RemoteStreams;
-import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
@@ -61,11 +59,9 @@ public final class AccountPolicy {
             checkFormerName(account, config);
             return config;
         }
-        Assignments assignments = account.host().assignments();
         List<String> names = Failover.formerNames(given);
         boolean keepsNames = StreamRole.of(given).isPromoted()
                 && account.context().spansRegions()
-                && (assignments == null || assignments.supports(ClusterFeature.FAILOVER))
                 && names.stream().allMatch(StreamConfigRules::isName)
                 && (account.context().isReplaced(given) || names.stream().noneMatch(name -> isUsed(account, name)));
         StreamConfig restored = keepsNames
@@ -74,9 +70,6 @@ public final class AccountPolicy {
         // The streams that its line has left behind must not supersede it.
         restored = keepsNames ? PromotionNote.LINE.set(restored, "") : restored;
         restored = PromotionNote.BORN.set(restored, PromotionNote.BORN.of(given));
-        if (assignments != null && !assignments.supports(ClusterFeature.SUPERSESSION)) {
-            return PromotionNote.SUPERSEDED.set(restored, "");
-        }
         Supersession record = account.context().remote().formerNames().supersessionOf(restored);
         return record == null ? restored : record.recordIn(restored);
     }
@@ -121,9 +114,7 @@ public final class AccountPolicy {
 
     /** A failover mirror gets no record, because it will serve the clients that declared its origin. */
     private static StreamConfig withDeclared(HostedAccount account, StreamConfig config, int declared) {
-        Assignments assignments = account.host().assignments();
-        boolean noted = assignments != null
-                && assignments.supports(ClusterFeature.DECLARED_REPLICAS)
+        boolean noted = account.host().assignments() != null
                 && ReplicaCount.mayRaise(account.limits())
                 && !StreamRole.of(config).isStandby()
                 && !MqttStreams.isMqtt(config.name());

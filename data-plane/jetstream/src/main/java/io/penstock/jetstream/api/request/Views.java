@@ -3,7 +3,6 @@ package io.penstock.jetstream.api.request;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
@@ -126,7 +125,6 @@ public final class Views {
         account.remote().standing(machine.config()).addTo(info);
         if (info.get("superseded_by") instanceof ObjectNode successor
                 && leader != null
-                && leader.group().supports(ClusterFeature.HANDOVER)
                 && account.role(machine.config()) == StreamRole.HANDING_OVER) {
             successor.put("pending", Successor.of(machine.config()) == null ? "claimed" : "decided");
         }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
 import io.penstock.jetstream.api.consumer.SourcingConsumers;
@@ -24,7 +23,6 @@ import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ListRules;
-import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -39,7 +37,6 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Optional;
@@ -122,7 +119,7 @@ public final class BackupRequests {
         restores.begin(
                 new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
                 target,
-                terms(call, target.config(), solo.context()),
+                terms(call, target.config()),
                 subject -> Responder.ok(
                         call, RESTORE, JetStreamJson.object().put("deliver_subject", Subjects.toUtf8(subject))),
                 (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
@@ -143,22 +140,17 @@ public final class BackupRequests {
         }
     }
 
-    private Restores.Terms terms(ApiCall call, StreamConfig config, GroupContext group) throws InvalidJsonException {
-        boolean consumerFeatures = group.supports(ClusterFeature.CONSUMER_FEATURES);
+    private Restores.Terms terms(ApiCall call, StreamConfig config) throws InvalidJsonException {
         HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
-        // On older nodes, only a consumer can keep a message in an interest stream.
-        boolean needsAll =
-                config.retention() == RetentionPolicy.INTEREST && !group.supports(ClusterFeature.UNCLAIMED_MESSAGES);
-        RestoredReaders readers = needsAll ? RestoredReaders.ALL : RestoredReaders.of(call);
+        RestoredReaders readers = RestoredReaders.of(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
             ConsumerConfig consumer = rules.check(given, null, ListRules.BACKUP);
-            ConsumerConfigRules.checkRelease(consumer, consumerFeatures);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {
                 SourcingConsumers.checkPlace(

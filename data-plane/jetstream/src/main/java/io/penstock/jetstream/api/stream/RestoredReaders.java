@@ -20,7 +20,7 @@ import java.util.List;
 record RestoredReaders(
         @JsonProperty("connectors") List<String> connectors,
         @JsonProperty("copies") boolean copies) {
-    static final RestoredReaders ALL = new RestoredReaders(null, true);
+    private static final RestoredReaders ALL = new RestoredReaders(null, true);
 
     private static final String HEADER = "Penstock-Readers";
 

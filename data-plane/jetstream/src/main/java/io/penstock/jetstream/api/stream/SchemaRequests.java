@@ -2,7 +2,6 @@ package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
@@ -13,7 +12,6 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.schema.SchemaChange;
-import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.OwnError;
 import java.nio.charset.StandardCharsets;
@@ -54,10 +52,6 @@ public final class SchemaRequests {
             throw OwnError.SCHEMAS_MANAGED.raise(
                     "set this account's schema bindings in the console, the REST API or Terraform");
         }
-        if (!stream.group().supports(ClusterFeature.SCHEMAS)) {
-            Responder.error(call, TYPE, SchemaChange.notUpgraded());
-            return;
-        }
         SchemaChange change = new SchemaChange(stream.account());
         call.account().requests().began();
         change.prepare(call.body(), stream.machine(), new Setting(call, stream, change)::prepared);
@@ -66,13 +60,9 @@ public final class SchemaRequests {
     /** Takes a prepared change through the log. */
     private record Setting(ApiCall call, StreamLeader stream, SchemaChange change) implements Waiter {
         void prepared(RuntimeException failure) {
-            ApiError refusal = failure == null ? change.refusalByOlderNodes(stream.group()::supports) : null;
             if (failure != null) {
                 end();
                 Responder.failed(call, TYPE, failure);
-            } else if (refusal != null) {
-                end();
-                Responder.error(call, TYPE, refusal);
             } else if (Calls.stillLed(call, TYPE, stream)) {
                 stream.group().propose(RecordType.SCHEMAS, stream.id(), change.record(), this);
             } else {

@@ -3,7 +3,6 @@ package io.penstock.jetstream.api.stream;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
@@ -59,10 +58,8 @@ public final class StatusRequests {
                 Scheduler.statusOf(stream));
         ObjectNode fields = JetStreamJson.tree(status)
                 .put("expired_unread", stream.ledConsumers().losses().expired())
-                .put("discarded_unread", stream.ledConsumers().losses().discarded());
-        if (stream.group().supports(ClusterFeature.PRODUCER_HEADERS)) {
-            fields.put("producer_headers", true);
-        }
+                .put("discarded_unread", stream.ledConsumers().losses().discarded())
+                .put("producer_headers", true);
         if (stream.schemaGate() != null) {
             fields.set("schemas", JetStreamJson.tree(stream.schemaGate().status()));
         }

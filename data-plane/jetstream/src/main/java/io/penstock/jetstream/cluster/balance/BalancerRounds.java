@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.balance;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -70,11 +69,6 @@ public final class BalancerRounds {
         this.history = new History(settings.replaceNanos());
     }
 
-    /** Whether all nodes run a release that has the balancer. */
-    public boolean available() {
-        return machine.state().supports(ClusterFeature.BALANCING);
-    }
-
     /** Starts a round if one is due. Only the metadata leader calls this. */
     public void step() {
         boolean active = !planIsCurrent()
@@ -82,7 +76,7 @@ public final class BalancerRounds {
                 || !plan.running().isEmpty()
                 || !plan.starting().isEmpty();
         long interval = Math.min(settings.replaceNanos(), active ? ACTIVE_INTERVAL_NANOS : IDLE_INTERVAL_NANOS);
-        if (inRound || !available() || now() - roundAt < interval) {
+        if (inRound || now() - roundAt < interval) {
             return;
         }
         inRound = true;
@@ -165,9 +159,6 @@ public final class BalancerRounds {
 
     /** The records that move the next stream out of a group that no node can take whole; empty for none. */
     public List<MetaRecord> nextRelocation() {
-        if (!available()) {
-            return relocations.next(group -> true, Set.of());
-        }
         return planIsCurrent() ? relocations.next(plan.stuck()::contains, lost()) : List.of();
     }
 

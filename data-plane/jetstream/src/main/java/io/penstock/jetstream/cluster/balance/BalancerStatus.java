@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster.balance;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.cluster.health.Ailment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaState;
@@ -38,8 +37,6 @@ public record BalancerStatus(
 
     /** The first state that applies is shown. */
     public enum State {
-        /** Some node runs an earlier release. */
-        UPGRADING,
         PAUSED,
         BLOCKED,
         MOVING,
@@ -167,9 +164,6 @@ public record BalancerStatus(
     }
 
     private static State state(MetaState metadata, Plan plan, boolean blocked) {
-        if (!metadata.supports(ClusterFeature.BALANCING)) {
-            return State.UPGRADING;
-        }
         if (metadata.balancerPaused()) {
             return State.PAUSED;
         }

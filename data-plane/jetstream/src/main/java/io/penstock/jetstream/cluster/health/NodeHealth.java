@@ -2,7 +2,6 @@ package io.penstock.jetstream.cluster.health;
 
 import io.penstock.consensus.Fitness;
 import io.penstock.consensus.RaftEngine;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.GroupRegistry;
@@ -135,7 +134,7 @@ public final class NodeHealth {
     private void report() {
         byte[] report = own.encode();
         for (String peer : links.peers()) {
-            if (ClusterFeature.HEALTH_REPORTS.isSupportedBy(links.version(peer))) {
+            if (links.up(peer)) {
                 var _ = links.requestUrgent(peer, CHANNEL, report, REPORT_LIFE);
             }
         }

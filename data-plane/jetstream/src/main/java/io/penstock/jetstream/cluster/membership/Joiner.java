@@ -64,14 +64,12 @@ public final class Joiner {
             if (membership.settled() && !waitLogged) {
                 waitLogged = true;
                 LOG.warn(
-                        "taking the place of {} needs a metadata leader of this release, and {} must be stopped",
+                        "taking the place of {} needs a metadata leader, and {} must be stopped",
                         previous.node(),
                         previous.node());
             }
             PeerRequest.Rename rename = new PeerRequest.Rename(join, previous.node(), previous.incarnation());
-            Stream.concat(Stream.of(settings.name()), rpc.linked().stream())
-                    .filter(node -> rpc.supports(node, rename))
-                    .forEach(node -> rpc.tell(node, rename));
+            Stream.concat(Stream.of(settings.name()), rpc.linked().stream()).forEach(node -> rpc.tell(node, rename));
         } else if (machine.leader().isEmpty()) {
             rpc.tellAll(join);
         } else {

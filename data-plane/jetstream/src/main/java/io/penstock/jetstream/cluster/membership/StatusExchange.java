@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster.membership;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.FreePlanUse;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
@@ -76,20 +75,9 @@ public final class StatusExchange {
         this.loop = hosts.control().loop();
         this.options = hosts.control().options();
         hosts.watchAccess(this::accessChanged);
-        rpc.onNotice(NodeStatus.class, this::received);
         rpc.onNotice(PeerRequest.StatusUpdate.class, this::updated);
         rpc.onNotice(PeerRequest.FullStatusWanted.class, (peer, wanted) -> base = null);
         rpc.onNotice(PeerRequest.AccountsEnabled.class, (peer, enabled) -> loader.usedElsewhere(enabled.accounts()));
-        rpc.onRequest(
-                PeerRequest.Status.class,
-                (peer, request, reply) ->
-                        meter.measure(contents -> reply.accept(own(contents, accounts, led(contents)))));
-    }
-
-    /** Takes the status of a peer. */
-    public void received(String peer, NodeStatus status) {
-        usage.report(status.groups());
-        keep(peer, status);
     }
 
     private void updated(String peer, PeerRequest.StatusUpdate update) {
@@ -166,21 +154,8 @@ public final class StatusExchange {
             newAccounts.remove(account.name());
         } else if (accounts.add(account.name())) {
             newAccounts.add(account.name());
-            if (peersTakeUpdates()) {
-                rpc.tellAll(new PeerRequest.AccountsEnabled(List.of(account.name())));
-            }
+            rpc.tellAll(new PeerRequest.AccountsEnabled(List.of(account.name())));
         }
-    }
-
-    /** Sends the status early when accounts have come into use and a peer can learn of them in no other way. */
-    public void publishAccountChanges() {
-        if (!newAccounts.isEmpty() && !peersTakeUpdates()) {
-            sendLatest();
-        }
-    }
-
-    private boolean peersTakeUpdates() {
-        return rpc.linked().stream().allMatch(peer -> ClusterFeature.STATUS_UPDATES.isSupportedBy(rpc.version(peer)));
     }
 
     private void sendLatest() {
@@ -191,17 +166,16 @@ public final class StatusExchange {
 
     private void send(NodeContents contents) {
         Map<String, NodeStatus.Contents> led = led(contents);
-        boolean updates = peersTakeUpdates();
-        boolean full = !updates || base == null || loop.steady() - base.id() >= FULL_EVERY_NANOS;
+        boolean full = base == null || loop.steady() - base.id() >= FULL_EVERY_NANOS;
         NodeStatus status = full
                 ? own(contents, accounts, led)
                 : own(contents, newAccounts, GroupUsage.changes(base.groups(), led));
         if (full) {
-            base = updates ? new Base(loop.steady(), led) : null;
+            base = new Base(loop.steady(), led);
             newAccounts.clear();
         }
         latest.put(options.serverName(), new Heard(status, loop.steady()));
-        rpc.tellAll(updates ? new PeerRequest.StatusUpdate(base.id(), full, status) : status);
+        rpc.tellAll(new PeerRequest.StatusUpdate(base.id(), full, status));
     }
 
     /** A group may have changed its leader since the scan, and only the leader reports it. */

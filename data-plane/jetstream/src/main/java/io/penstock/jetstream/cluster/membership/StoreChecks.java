@@ -1,7 +1,6 @@
 package io.penstock.jetstream.cluster.membership;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaStore.Founding;
@@ -118,11 +117,7 @@ public final class StoreChecks {
     /** Whether Raft may take requests from a peer. Any thread. */
     public boolean admits(String peer) {
         Link link = links.get(peer);
-        return (link != null && link.admitted) || !takesPart(peer);
-    }
-
-    private boolean takesPart(String peer) {
-        return ClusterFeature.STORE_CHECKS.isSupportedBy(rpc.version(peer));
+        return (link != null && link.admitted) || !rpc.online(peer);
     }
 
     /** This node and the linked peers that have passed the check. */
@@ -147,7 +142,7 @@ public final class StoreChecks {
             return;
         }
         links.forEach((peer, link) -> {
-            if (!link.admitted && !link.asking && takesPart(peer)) {
+            if (!link.admitted && !link.asking && rpc.online(peer)) {
                 link.asking = true;
                 rpc.ask(peer, new PeerRequest.Seen(formation.incarnation()), TIMEOUT, (reply, failure) -> {
                     link.asking = false;

@@ -16,6 +16,9 @@ import org.pcollections.PSet;
 record DeletedStreams(long since, PQueue<Long> order, PSet<Long> keys) {
     static final DeletedStreams UNLISTED = listedSince(Long.MAX_VALUE);
 
+    /** Deletions are listed from the record on that raises the cluster version to this or more. */
+    static final int FIRST_VERSION = 9;
+
     private static final int MAX_LISTED = 16_384;
 
     static DeletedStreams listedSince(long generation) {

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.meta;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.SubjectTree;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -91,8 +90,7 @@ final class MetaApplier {
         if (r.version() <= state.clusterVersion()) {
             return false;
         }
-        if (!state.supports(ClusterFeature.DELETED_STREAMS)
-                && ClusterFeature.DELETED_STREAMS.isSupportedBy(r.version())) {
+        if (state.clusterVersion() < DeletedStreams.FIRST_VERSION && r.version() >= DeletedStreams.FIRST_VERSION) {
             update(before -> before.with(DeletedStreams.listedSince(before.origin() + index)));
         }
         update(before -> before.withClusterVersion(r.version()));

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.meta;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -9,32 +8,22 @@ import io.penstock.protocol.jetstream.StreamConfig;
 
 /** The format of the metadata's snapshots. */
 final class MetaSnapshots {
-    /** Format 1, which does not say since when a stream moves, is read too. */
-    private static final int FORMAT = 2;
 
-    /** Adds the cluster version. Until one is recorded, a node that cannot read this format may need the snapshot. */
+    /** Adds the cluster version to format 2. Format 1 does not say since when a stream moves. */
     private static final int FORMAT_WITH_VERSION = 3;
 
-    /** Adds whether the balancer is paused. Written from cluster version 4 on. */
+    /** Adds whether the balancer is paused.  */
     private static final int FORMAT_WITH_BALANCER = 4;
 
-    /** Adds the latest deletions. Written from cluster version 9 on. */
+    /** Adds the latest deletions. Only this format is written. */
     private static final int FORMAT_WITH_DELETIONS = 5;
 
     private MetaSnapshots() {}
 
     static byte[] encode(MetaState state) {
         ByteWriter out = new ByteWriter(4096);
-        if (state.clusterVersion() == 0) {
-            out.u8(FORMAT);
-        } else if (state.supports(ClusterFeature.DELETED_STREAMS)) {
-            out.u8(FORMAT_WITH_DELETIONS).varint(state.clusterVersion()).bool(state.balancerPaused());
-            state.deleted().encode(out);
-        } else if (state.supports(ClusterFeature.BALANCING)) {
-            out.u8(FORMAT_WITH_BALANCER).varint(state.clusterVersion()).bool(state.balancerPaused());
-        } else {
-            out.u8(FORMAT_WITH_VERSION).varint(state.clusterVersion());
-        }
+        out.u8(FORMAT_WITH_DELETIONS).varint(state.clusterVersion()).bool(state.balancerPaused());
+        state.deleted().encode(out);
         out.varint(state.origin()).varint(state.nodes().size());
         for (NodeEntry node : state.nodes().values()) {
             MetaRecord.texts(out.text(node.name()).text(node.incarnation()), node.tags());

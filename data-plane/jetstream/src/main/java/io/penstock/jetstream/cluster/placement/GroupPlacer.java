@@ -462,43 +462,11 @@ public final class GroupPlacer {
                 .count();
     }
 
-    /**
-     * A group's target without a node that leaves, with another in its place where there is one; or filled up where
-     * replicas are missing.
-     *
-     * @param leaving node that is not to be in it; empty for none
-     */
-    public MetaRecord.GroupSet retarget(GroupEntry group, String leaving) {
-        List<String> staying =
-                group.target().stream().filter(n -> !n.equals(leaving)).toList();
-        List<String> tags = machine.state().groupStreams(group.name()).tags();
-        List<Placement.Candidate> candidates = nodes.candidates(false).stream()
-                .filter(c -> !c.name().equals(leaving))
-                .map(c -> staying.contains(c.name()) ? always(c) : c)
-                .toList();
-        Placement.Choice choice = Placement.choose(candidates, nodes.wanted(group.replicas(), "", tags, 0, staying));
-        List<String> target = new ArrayList<>(staying);
-        if (choice.found() && choice.nodes().containsAll(staying)) {
-            target = new ArrayList<>(choice.nodes());
-        }
-        target.sort(Comparator.naturalOrder());
-        List<String> ranked = new ArrayList<>(group.ranked());
-        ranked.retainAll(target);
-        target.stream().filter(n -> !ranked.contains(n)).forEach(ranked::add);
-        return new MetaRecord.GroupSet(group.name(), group.replicas(), target, ranked);
-    }
-
     /** Groups weigh, not what is in them yet: they are made before any stream. */
     private Placement.Candidate byGroups(Placement.Candidate c) {
         int groups = (int) machine.state().groups().values().stream()
                 .filter(g -> g.target().contains(c.name()))
                 .count();
         return c.withHaAssets(groups);
-    }
-
-    /** Whoever has a replica keeps it, whatever it looks like now. */
-    private static Placement.Candidate always(Placement.Candidate c) {
-        return new Placement.Candidate(
-                c.name(), c.cluster(), c.tags(), true, false, c.zone(), Long.MAX_VALUE / 4, c.capacity(), 0, 0);
     }
 }

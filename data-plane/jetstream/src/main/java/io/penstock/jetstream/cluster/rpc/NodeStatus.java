@@ -47,8 +47,7 @@ public record NodeStatus(
         FreePlanUse freePlanFiles,
 
         @JsonProperty("free_plan_memory") @JsonInclude(JsonInclude.Include.NON_NULL)
-        FreePlanUse freePlanMemory)
-        implements PeerRequest.Notice {
+        FreePlanUse freePlanMemory) {
     /**
      * What is in a group.
      *

@@ -28,7 +28,6 @@ public sealed interface PeerRequest<R> {
                     Moved,
                     Transfer,
                     Release,
-                    NodeStatus,
                     StatusUpdate,
                     FullStatusWanted,
                     AccountsEnabled {}
@@ -125,7 +124,7 @@ public sealed interface PeerRequest<R> {
      * @param open whether the receiver has opened the group
      * @param member whether the sender is one of its replicas; null unless the receiver leads it
      * @param term null unless the receiver leads it
-     * @param voter whether the sender votes; null unless the receiver leads the group, and from an older release
+     * @param voter whether the sender votes; null unless the receiver leads the group
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record MemberReply(Boolean open, Boolean member, Long term, Boolean voter) {}
@@ -176,9 +175,6 @@ public sealed interface PeerRequest<R> {
     record SkippedReply(Set<Long> requests) {}
 
     // --- usage ----------------------------------------------------------------------------------------------------
-
-    /** Asks for a fresh status, which covers all accounts. */
-    record Status() implements PeerRequest<NodeStatus> {}
 
     /** The balancer asks for a node's load. */
     record Load() implements PeerRequest<NodeLoad> {}

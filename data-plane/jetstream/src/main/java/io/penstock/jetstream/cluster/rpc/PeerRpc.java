@@ -2,7 +2,6 @@ package io.penstock.jetstream.cluster.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.loop.OnLoop;
@@ -112,9 +111,8 @@ public final class PeerRpc {
         assert OnLoop.check(loop);
         Verb verb = Verb.of(request.getClass());
         Handler<PeerRequest<?>, Object> handler = handlers.get(verb);
-        String refusal = handler == null ? "nobody answers " + verb.wireName() : refusal(incoming.peer(), request);
-        if (refusal != null) {
-            incoming.fail(refusal);
+        if (handler == null) {
+            incoming.fail("nobody answers " + verb.wireName());
             return;
         }
         try {
@@ -130,37 +128,19 @@ public final class PeerRpc {
 
     // --- asking ---------------------------------------------------------------------------------------------------
 
-    /** Whether a peer's link version allows this request. */
-    public boolean supports(String peer, PeerRequest<?> request) {
-        return refusal(peer, request) == null;
-    }
-
-    /** Whether a node is this one, or its link has {@link ClusterFeature#DEFERRED_CLEANUP}. Any thread. */
-    public boolean upToDate(String peer) {
-        return peer.equals(self) || ClusterFeature.DEFERRED_CLEANUP.isSupportedBy(links.version(peer));
-    }
-
     /** The version of the peer protocol that a node has in common with this one; 0 without a link. Any thread. */
     public int version(String peer) {
         return peer.equals(self) ? VersionRange.SUPPORTED.highest() : links.version(peer);
     }
 
-    private String refusal(String peer, PeerRequest<?> request) {
-        return peer.equals(self) ? null : Verb.of(request.getClass()).refusal(peer, links.version(peer));
-    }
-
     /**
-     * Asks a node. A request that is too new for the peer is not sent, and fails with an
-     * {@link UnsupportedOperationException} that names it.
+     * Asks a node.
      *
      * @param done gets the reply, or null and the reason why there is none
      */
     public <R> void ask(String peer, PeerRequest<R> request, Duration timeout, BiConsumer<R, Throwable> done) {
         assert OnLoop.check(loop);
-        String refusal = refusal(peer, request);
-        if (refusal != null) {
-            done.accept(null, new UnsupportedOperationException(refusal));
-        } else if (peer.equals(self)) {
+        if (peer.equals(self)) {
             askSelf(request, reply -> done.accept(reply, null));
         } else {
             var _ = links.request(peer, CHANNEL, Verb.encode(request), timeout).whenComplete((bytes, failure) -> {
@@ -226,14 +206,7 @@ public final class PeerRpc {
     private void send(Collection<String> peers, PeerRequest.Notice notice) {
         run(isLarge(notice), () -> {
             byte[] bytes = Verb.encode(notice);
-            for (String peer : peers) {
-                String refusal = refusal(peer, notice);
-                if (refusal == null) {
-                    links.send(peer, CHANNEL, bytes);
-                } else {
-                    LOG.warn(refusal);
-                }
-            }
+            peers.forEach(peer -> links.send(peer, CHANNEL, bytes));
         });
     }
 

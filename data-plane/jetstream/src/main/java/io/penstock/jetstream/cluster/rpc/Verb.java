@@ -6,42 +6,40 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The wire name of each request, and the lowest link version whose nodes understand it. */
+/** The wire name of each request. */
 enum Verb {
-    HELLO("hello", 1, PeerRequest.Hello.class, PeerRequest.HelloReply.class),
-    FOUND("found", 1, PeerRequest.Found.class, PeerRequest.Empty.class),
-    JOIN("join", 1, PeerRequest.Join.class, PeerRequest.Empty.class),
-    REMOVED("removed", 1, PeerRequest.Removed.class, PeerRequest.Empty.class),
-    RESTARTED("back", 1, PeerRequest.Restarted.class, PeerRequest.RestartedReply.class),
-    RENAME("rename", 9, PeerRequest.Rename.class, PeerRequest.Empty.class),
+    HELLO("hello", PeerRequest.Hello.class, PeerRequest.HelloReply.class),
+    FOUND("found", PeerRequest.Found.class, PeerRequest.Empty.class),
+    JOIN("join", PeerRequest.Join.class, PeerRequest.Empty.class),
+    REMOVED("removed", PeerRequest.Removed.class, PeerRequest.Empty.class),
+    RESTARTED("back", PeerRequest.Restarted.class, PeerRequest.RestartedReply.class),
+    RENAME("rename", PeerRequest.Rename.class, PeerRequest.Empty.class),
 
-    SEEN("seen?", 9, PeerRequest.Seen.class, PeerRequest.SeenReply.class),
-    PROGRESS("progress", 9, PeerRequest.Progress.class, PeerRequest.Empty.class),
-    GIVEN_UP("given-up", 9, PeerRequest.GivenUp.class, PeerRequest.Empty.class),
-    REPLICAS("replicas?", 9, PeerRequest.Replicas.class, PeerRequest.ReplicasReply.class),
-    FORCE_VOTER("force-voter", 9, PeerRequest.ForceVoter.class, PeerRequest.Empty.class),
-    ASSIGN("assign", 9, PeerRequest.Assign.class, PeerRequest.AdoptReply.class),
+    SEEN("seen?", PeerRequest.Seen.class, PeerRequest.SeenReply.class),
+    PROGRESS("progress", PeerRequest.Progress.class, PeerRequest.Empty.class),
+    GIVEN_UP("given-up", PeerRequest.GivenUp.class, PeerRequest.Empty.class),
+    REPLICAS("replicas?", PeerRequest.Replicas.class, PeerRequest.ReplicasReply.class),
+    FORCE_VOTER("force-voter", PeerRequest.ForceVoter.class, PeerRequest.Empty.class),
+    ASSIGN("assign", PeerRequest.Assign.class, PeerRequest.AdoptReply.class),
 
-    LOST("forgot", 1, PeerRequest.Lost.class, PeerRequest.Empty.class),
-    CLEARED("cleared", 1, PeerRequest.Cleared.class, PeerRequest.Empty.class),
-    MEMBER("member?", 1, PeerRequest.Member.class, PeerRequest.MemberReply.class),
-    TRANSFER("transfer", 1, PeerRequest.Transfer.class, PeerRequest.Empty.class),
-    HOLD("hold", 4, PeerRequest.Hold.class, PeerRequest.Empty.class),
-    RELEASE("release", 4, PeerRequest.Release.class, PeerRequest.Empty.class),
-    SERVING("serving?", 4, PeerRequest.Serving.class, PeerRequest.ServingReply.class),
-    LAST_INDEX("last-index?", 8, PeerRequest.LastIndex.class, PeerRequest.LastIndexReply.class),
-    MOVED("moved", 1, PeerRequest.Moved.class, PeerRequest.Empty.class),
-    ADOPT("adopt", 1, PeerRequest.Adopt.class, PeerRequest.AdoptReply.class),
-    STREAM_INFOS("infos", 1, PeerRequest.StreamInfos.class, ObjectNode.class),
-    SKIPPED("skipped?", 4, PeerRequest.Skipped.class, PeerRequest.SkippedReply.class),
-    STATUS_REPORT("status", 1, NodeStatus.class, PeerRequest.Empty.class),
-    STATUS_UPDATE("status-update", 4, PeerRequest.StatusUpdate.class, PeerRequest.Empty.class),
-    FULL_STATUS_WANTED("full-status", 4, PeerRequest.FullStatusWanted.class, PeerRequest.Empty.class),
-    ACCOUNTS_ENABLED("accounts", 4, PeerRequest.AccountsEnabled.class, PeerRequest.Empty.class),
-    STATUS("status?", 1, PeerRequest.Status.class, NodeStatus.class),
-    LOAD("load?", 4, PeerRequest.Load.class, NodeLoad.class),
-    QUOTA_COUNT("quota", 1, PeerRequest.QuotaCount.class, PeerRequest.QuotaCountReply.class),
-    ACCOUNT_USAGE("usage?", 2, PeerRequest.AccountUsage.class, PeerRequest.AccountUsageReply.class);
+    LOST("forgot", PeerRequest.Lost.class, PeerRequest.Empty.class),
+    CLEARED("cleared", PeerRequest.Cleared.class, PeerRequest.Empty.class),
+    MEMBER("member?", PeerRequest.Member.class, PeerRequest.MemberReply.class),
+    TRANSFER("transfer", PeerRequest.Transfer.class, PeerRequest.Empty.class),
+    HOLD("hold", PeerRequest.Hold.class, PeerRequest.Empty.class),
+    RELEASE("release", PeerRequest.Release.class, PeerRequest.Empty.class),
+    SERVING("serving?", PeerRequest.Serving.class, PeerRequest.ServingReply.class),
+    LAST_INDEX("last-index?", PeerRequest.LastIndex.class, PeerRequest.LastIndexReply.class),
+    MOVED("moved", PeerRequest.Moved.class, PeerRequest.Empty.class),
+    ADOPT("adopt", PeerRequest.Adopt.class, PeerRequest.AdoptReply.class),
+    STREAM_INFOS("infos", PeerRequest.StreamInfos.class, ObjectNode.class),
+    SKIPPED("skipped?", PeerRequest.Skipped.class, PeerRequest.SkippedReply.class),
+    STATUS_UPDATE("status-update", PeerRequest.StatusUpdate.class, PeerRequest.Empty.class),
+    FULL_STATUS_WANTED("full-status", PeerRequest.FullStatusWanted.class, PeerRequest.Empty.class),
+    ACCOUNTS_ENABLED("accounts", PeerRequest.AccountsEnabled.class, PeerRequest.Empty.class),
+    LOAD("load?", PeerRequest.Load.class, NodeLoad.class),
+    QUOTA_COUNT("quota", PeerRequest.QuotaCount.class, PeerRequest.QuotaCountReply.class),
+    ACCOUNT_USAGE("usage?", PeerRequest.AccountUsage.class, PeerRequest.AccountUsageReply.class);
 
     private static final Map<Class<?>, Verb> BY_TYPE = new HashMap<>();
     private static final Map<String, Verb> BY_NAME = new HashMap<>();
@@ -56,13 +54,11 @@ enum Verb {
     private record Envelope(String ask) {}
 
     private final String wireName;
-    private final int linkVersion;
     private final Class<? extends PeerRequest<?>> request;
     private final Class<?> reply;
 
-    <R> Verb(String wireName, int linkVersion, Class<? extends PeerRequest<R>> request, Class<R> reply) {
+    <R> Verb(String wireName, Class<? extends PeerRequest<R>> request, Class<R> reply) {
         this.wireName = wireName;
-        this.linkVersion = linkVersion;
         this.request = request;
         this.reply = reply;
     }
@@ -73,18 +69,6 @@ enum Verb {
 
     String wireName() {
         return wireName;
-    }
-
-    /**
-     * Why this request may not pass between this node and a peer, or null when it may.
-     *
-     * @param version of the link; 0 without one
-     */
-    String refusal(String peer, int version) {
-        return version == 0 || version >= linkVersion
-                ? null
-                : "request '%s' needs link version %d, and the link to %s has version %d"
-                        .formatted(wireName, linkVersion, peer, version);
     }
 
     static byte[] encode(PeerRequest<?> request) {

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.consumer.context;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -145,7 +144,7 @@ public final class ProgressWriter {
      */
     public void giveUp(long sequence, DeadLetter.Reason reason, String detail) {
         long producer = live.deadLetters() == null ? 0 : live.deadLetters().producer();
-        if (producer != 0 && producer != ownProducer() && context.group().supports(ClusterFeature.LEADERS_PRODUCERS)) {
+        if (producer != 0 && producer != ownProducer()) {
             write(DeadLetterOps.renewProducer());
         }
         write(DeadLetterOps.giveUp(sequence, reason, detail));
@@ -169,20 +168,13 @@ public final class ProgressWriter {
                 || context.store().nextSequence(SubjectFilter.ALL, sequence, sequence) != 0;
     }
 
-    /** The features that are in force. While an earlier release may lead or follow, none is. */
     public ConsumerFeatures features() {
-        ConsumerFeatures features = live.features();
-        if ((features.holds() || !features.nakDelays().isEmpty())
-                && !context.group().supports(ClusterFeature.WORKER_SETTINGS)) {
-            features = features.withoutWorkerSettings();
-        }
-        boolean any = features.keyToken() > 0 || features.hasDeadLetters();
-        return any && !context.group().supports(ClusterFeature.CONSUMER_FEATURES) ? ConsumerFeatures.NONE : features;
+        return live.features();
     }
 
-    /** A number that changes when the consumer is reset or created again; 0 while an earlier release may lead. */
+    /** A number that changes when the consumer is reset or created again. */
     public long generation() {
-        return context.group().supports(ClusterFeature.HOLD_ACKS) ? live.created() + live.epoch() : 0;
+        return live.created() + live.epoch();
     }
 
     /** Whether deliveries of this generation still count. A failover copy also has those of its origin. */

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.loop.clock;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.loop.clock.NodeClock.Reading;
 import java.nio.ByteBuffer;
@@ -81,7 +80,7 @@ public final class ClockWatch {
     private void round() {
         List<CompletableFuture<Reading>> asked = new ArrayList<>();
         for (String peer : links.peers()) {
-            if (ClusterFeature.CLOCK_CHECKS.isSupportedBy(links.version(peer))) {
+            if (links.up(peer)) {
                 asked.add(ask(peer));
             }
         }
@@ -120,9 +119,8 @@ public final class ClockWatch {
         var _ = loop.schedule(clock.confirmed() ? ROUND_NANOS : EARLY_ROUND_NANOS, this::round);
     }
 
-    /** True in a cluster of one node, and while only nodes of an older release are linked. Not while all peers are away. */
+    /** True in a cluster of one node, but not while all peers are away. */
     private boolean hasNobodyToAsk() {
-        int newest = links.peers().stream().mapToInt(links::version).max().orElse(0);
-        return newest == 0 ? onlyVoter.getAsBoolean() : !ClusterFeature.CLOCK_CHECKS.isSupportedBy(newest);
+        return links.peers().stream().noneMatch(links::up) && onlyVoter.getAsBoolean();
     }
 }

@@ -1,16 +1,13 @@
 package io.penstock.jetstream.mqtt.deadletter;
 
 import io.penstock.broker.mqtt.port.DeadLetter;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.mqtt.link.LinkClient;
 import io.penstock.jetstream.mqtt.link.StreamCreation;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.mqtt.MqttStreams;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,47 +20,35 @@ public final class DeadLetterClient implements LinkClient.Listener {
     /** Long enough for an election. */
     private static final long TIMEOUT_NANOS = 15_000_000_000L;
 
-    /** How a home region that still runs release 0.3.0 refuses the stream. */
-    private static final Set<Integer> OLDER_REGION_ERRORS = Set.of(
-            JsError.STREAM_INVALID_CONFIG.code(),
-            JsError.STREAM_NAME_CONTAINS_PATH_SEPARATORS.code(),
-            OwnError.CLUSTER_NOT_UPGRADED.code());
-
     /** What became of a dead letter. */
     public enum Outcome {
         /** It is on disk. */
         KEPT,
         /** There is no room for it. The caller counts that. */
         DISCARDED,
-        /** Nodes of an earlier release know neither the stream nor the count. */
-        UNSUPPORTED,
         /** It may or may not be stored. */
         UNKNOWN
     }
 
     private final AccountContext account;
-    private final Supplier<Assignments> cluster;
     private final LinkClient link;
     private final StreamCreation creation;
 
     /** @param cluster gives null on a node alone */
     public DeadLetterClient(AccountContext account, Supplier<Assignments> cluster) {
         this.account = account;
-        this.cluster = cluster;
         this.creation = new StreamCreation(account, cluster, this::refused);
         this.link = new LinkClient(account, MqttStreams.DEAD_LETTERS, this);
     }
 
     /** @param done may be called before this returns */
     public void keep(DeadLetter letter, Consumer<Outcome> done) {
-        if (olderRegion() || (cluster.get() != null && !cluster.get().supports(ClusterFeature.MQTT_DEAD_LETTERS))) {
-            done.accept(Outcome.UNSUPPORTED);
-        } else if (link.isFull()) {
+        if (link.isFull()) {
             done.accept(Outcome.UNKNOWN);
         } else {
             link.ask(LetterEncoding.encode(letter), TIMEOUT_NANOS, reply -> {
                 if (reply == null) {
-                    done.accept(olderRegion() ? Outcome.UNSUPPORTED : Outcome.UNKNOWN);
+                    done.accept(Outcome.UNKNOWN);
                 } else {
                     done.accept(reply.bool() ? Outcome.KEPT : Outcome.DISCARDED);
                 }
@@ -76,14 +61,8 @@ public final class DeadLetterClient implements LinkClient.Listener {
         creation.createMissing(0, MqttStreams.DEAD_LETTERS);
     }
 
-    private boolean olderRegion() {
-        return creation.refusedWith(OLDER_REGION_ERRORS);
-    }
-
     private void refused(ApiError error) {
-        if (olderRegion()) {
-            link.close();
-        } else if (error.errCode() != JsError.STREAM_NOT_FOUND.code()) {
+        if (error.errCode() != JsError.STREAM_NOT_FOUND.code()) {
             LOG.warn("the MQTT dead letters of account {} have no stream: {}", account.name(), error.description());
         }
     }

@@ -2,7 +2,6 @@ package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Queued;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.wire.Reply;
 import io.penstock.jetstream.mqtt.wire.Request;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
@@ -89,11 +88,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             reply.accept(Replies.refused(noMemory));
             return;
         }
-        changeSubscriptions(
-                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES)
-                        ? new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions())
-                        : new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()),
-                reply);
+        changeSubscriptions(new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions()), reply);
     }
 
     /** A subscription that falls to QoS 0 counts as new, because the session keeps the old one for a while. */
@@ -108,11 +103,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
     }
 
     void unsubscribe(List<String> filters, Consumer<Reply> reply) {
-        changeSubscriptions(
-                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES)
-                        ? new MqttRecord.Change(session, epoch, List.of(), filters, 0)
-                        : new MqttRecord.Unsubscribe(session, epoch, filters),
-                reply);
+        changeSubscriptions(new MqttRecord.Change(session, epoch, List.of(), filters, 0), reply);
     }
 
     private void changeSubscriptions(MqttRecord record, Consumer<Reply> reply) {

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.Attach;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.mqtt.wire.Reply;
@@ -72,7 +71,7 @@ final class Connections {
                 will,
                 willDelay,
                 request.maxSessions(),
-                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES) ? attach.userKey() : "");
+                attach.userKey());
         change(attach.clientId(), record, Replies.TAKEN_OVER, outcome -> {
             if (outcome instanceof MqttOutcome.Attached attached) {
                 attached(recipient, attached.session(), attach.window(), reply);
@@ -90,8 +89,7 @@ final class Connections {
             return;
         }
         Connection connection = add(recipient, session, window);
-        Reply answer =
-                Replies.attached(session, queue.id(), queue.stream().group().supports(ClusterFeature.MQTT_CHANGES));
+        Reply answer = Replies.attached(session, queue.id());
         // A device's "offline" will must not overwrite the "online" that it publishes once it is connected.
         wills.afterEarlier(session.epoch(), () -> {
             if (byClientId.get(connection.clientId()) == connection) {

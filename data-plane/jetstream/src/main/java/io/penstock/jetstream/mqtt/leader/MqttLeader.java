@@ -1,6 +1,5 @@
 package io.penstock.jetstream.mqtt.leader;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.link.LinkServer;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.stream.StreamFeature;
@@ -36,7 +35,7 @@ public final class MqttLeader implements StreamFeature {
     @Override
     public void start() {
         stream.afterPending(unlessStopped(() -> {
-            if (stream.group().writable() && stream.group().supports(ClusterFeature.MQTT)) {
+            if (stream.group().writable()) {
                 begin();
             } else {
                 restartLater();

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.quota.QuotaKey;
@@ -72,11 +71,7 @@ final class QueueStorage {
 
     /** Whether a message may pass the account's limit, because older ones will be dropped for it. */
     boolean makesRoomFor(int bytes) {
-        return limit > 0 && canDrop() && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
-    }
-
-    private boolean canDrop() {
-        return stream.group().supports(ClusterFeature.MQTT_DISCARD);
+        return limit > 0 && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
     }
 
     void written(int bytes) {
@@ -102,7 +97,7 @@ final class QueueStorage {
     }
 
     private void check() {
-        if (checking || !canDrop()) {
+        if (checking) {
             return;
         }
         unchecked = 0;

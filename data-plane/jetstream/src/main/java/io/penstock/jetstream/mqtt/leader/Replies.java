@@ -36,11 +36,11 @@ final class Replies {
         return new Reply.Failed(permanent ? Failure.REJECTED : Failure.LIMIT, error.description());
     }
 
-    static Reply attached(MqttSessionState session, long queueId, boolean takesEscapes) {
+    static Reply attached(MqttSessionState session, long queueId) {
         List<TopicSubscription> subscriptions = session.subscriptions().stream()
                 .map(each -> new TopicSubscription(
                         each.filter(), each.qos(), each.noLocal(), each.retainAsPublished(), each.identifier()))
                 .toList();
-        return new Reply.Attached(session.attachment().resumed(), queueId, subscriptions, takesEscapes);
+        return new Reply.Attached(session.attachment().resumed(), queueId, subscriptions);
     }
 }

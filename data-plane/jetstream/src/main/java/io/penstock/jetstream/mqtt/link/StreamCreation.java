@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Messages;
@@ -13,10 +12,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,7 +30,6 @@ public final class StreamCreation {
     private final Supplier<Assignments> cluster;
     private final Consumer<ApiError> refused;
     private final GroupLoop loop;
-    private final Set<Integer> errorCodes = new HashSet<>();
     private boolean asking;
 
     /** @param cluster gives null on a node alone */
@@ -55,12 +50,6 @@ public final class StreamCreation {
         if (asking || missing.isEmpty() || account.client() == null) {
             return;
         }
-        if (cluster.get() != null && !cluster.get().supports(ClusterFeature.MQTT)) {
-            // An older metadata leader would create ordinary streams. A new cluster records its version in a moment.
-            LOG.warn("MQTT is unavailable until every server of the cluster has joined with this release");
-            pause(() -> {});
-            return;
-        }
         String inbox = Management.INBOX_PREFIX + "create."
                 + Advisories.id(account.loopContext().random());
         InternalSubscription answers =
@@ -70,21 +59,11 @@ public final class StreamCreation {
                     JetStreamJson.write(JetStreamJson.object().put("name", name).put("num_replicas", replicas));
             account.request("$JS.API.STREAM.CREATE." + name, inbox, Headers.NONE, body);
         }
-        pause(answers::close);
-    }
-
-    private void pause(Runnable then) {
         asking = true;
-        errorCodes.clear();
         var _ = loop.schedule(RETRY_NANOS, () -> {
             asking = false;
-            then.run();
+            answers.close();
         });
-    }
-
-    /** Whether a request of the last second got one of these error codes. */
-    public boolean refusedWith(Set<Integer> codes) {
-        return asking && !Collections.disjoint(errorCodes, codes);
     }
 
     public boolean exists(String name) {
@@ -98,7 +77,6 @@ public final class StreamCreation {
         try {
             ApiError error = JetStreamJson.read(body, Answer.class, false).error();
             if (error != null) {
-                errorCodes.add(error.errCode());
                 refused.accept(error);
             }
         } catch (InvalidJsonException noResponders) {

@@ -24,7 +24,6 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
-import io.penstock.protocol.mqtt.MqttTopics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,8 +35,6 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     private static final String NO_LEADER = "the account's MQTT streams do not answer";
     private static final String NO_CATALOG =
             "cannot tell whether a stream takes this topic: the cluster or one of the account's regions does not answer";
-    private static final String NO_ESCAPES =
-            "a filter with a space or a level * or > needs a connection made after all nodes were upgraded";
 
     /** For requests that must arrive, however long the queue has no leader. Open deliveries bound their number. */
     private static final long NO_TIMEOUT = Long.MAX_VALUE / 4;
@@ -65,7 +62,6 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
 
     private State state = State.CONNECTING;
     private long publishes;
-    private boolean takesEscapes;
 
     /** Once a request has timed out, later ones must not take effect without it: the client will repeat them all. */
     private boolean timedOut;
@@ -93,7 +89,6 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
         ask(new Request.Connect(connection, request, links.maxSessions()), links.timeoutNanos(), reply -> {
             if (state == State.CONNECTING && reply instanceof Reply.Attached attached) {
                 state = State.ATTACHED;
-                takesEscapes = attached.takesEscapes();
                 listener.attached(attached.present(), attached.queueId(), attached.subscriptions());
             }
             endIfFailed(reply);
@@ -188,13 +183,8 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
 
     @Override
     public void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Long>> done) {
-        ifOpen(() -> {
-            if (!takesEscapes && subscriptions.stream().anyMatch(each -> MqttTopics.needsEscapes(each.filter()))) {
-                done.accept(new Result.Failed<>(Failure.REJECTED, NO_ESCAPES));
-            } else {
-                call(new Request.Subscribe(connection, subscriptions, links.maxSessions()), NodeSession::from, done);
-            }
-        });
+        ifOpen(() ->
+                call(new Request.Subscribe(connection, subscriptions, links.maxSessions()), NodeSession::from, done));
     }
 
     @Override

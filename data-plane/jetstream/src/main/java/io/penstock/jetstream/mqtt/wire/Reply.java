@@ -14,9 +14,7 @@ public sealed interface Reply {
 
     record Failed(Failure failure, String reason) implements Reply {}
 
-    /** @param takesEscapes whether every node that may lead the queue can parse a filter that needs escapes */
-    record Attached(boolean present, long queueId, List<TopicSubscription> subscriptions, boolean takesEscapes)
-            implements Reply {}
+    record Attached(boolean present, long queueId, List<TopicSubscription> subscriptions) implements Reply {}
 
     record Published(Queued queued) implements Reply {}
 
@@ -29,7 +27,8 @@ public sealed interface Reply {
             case Failed r -> out.u8(2).u8(Fields.FAILURES.indexOf(r.failure)).text(r.reason);
             case Attached r ->
                 Fields.writeList(out.u8(3).bool(r.present).int64(r.queueId), r.subscriptions, Fields::write)
-                        .bool(r.takesEscapes);
+                        // 0.6.0 reads whether filters may need escapes.
+                        .bool(true);
             case Published r ->
                 Fields.writeOptional(out.u8(4).bool(r.queued.repeated()), r.queued.messageId())
                         .bool(r.queued.hasStream())
@@ -42,12 +41,10 @@ public sealed interface Reply {
     static Reply decode(ByteReader in) {
         int type = in.u8();
         return switch (type) {
-            case 1 -> new Done(in.hasMore() ? in.varint() : 0);
+            case 1 -> new Done(in.varint());
             case 2 -> new Failed(Fields.FAILURES.get(in.u8()), in.text());
-            case 3 ->
-                new Attached(in.bool(), in.int64(), Fields.list(in, Fields::subscription), in.hasMore() && in.bool());
-            case 4 ->
-                new Published(new Queued(in.bool(), Fields.optional(in), in.bool(), in.hasMore() ? in.varint() : 0));
+            case 3 -> new Attached(in.bool(), in.int64(), Fields.list(in, Fields::subscription));
+            case 4 -> new Published(new Queued(in.bool(), Fields.optional(in), in.bool(), in.varint()));
             case 5 -> new Released(in.bool());
             default -> throw new IllegalArgumentException("unknown MQTT reply " + type);
         };

@@ -29,8 +29,6 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
     public static final String DEAD_LETTER_SUBJECT = "penstock.dead_letter_subject";
     public static final String KEY_TOKEN = "penstock.key_token";
     public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0, 0, List.of());
-    public static final List<String> WORKER_KEYS =
-            List.of(WorkerSettings.HOLD_KEY, WorkerSettings.NAK_DELAY_KEY, WorkerSettings.MANAGED_FIELDS_KEY);
 
     private static final int MOST_KEY_TOKEN = 255;
     private static final int MOST_SUBJECT_BYTES = 1_024;
@@ -158,10 +156,6 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
         return nakDelays.isEmpty()
                 ? 0
                 : nakDelays.get(Math.min(deliveries, nakDelays.size()) - 1).toNanos();
-    }
-
-    public ConsumerFeatures withoutWorkerSettings() {
-        return new ConsumerFeatures(deadLetterSubject, keyToken, 0, List.of());
     }
 
     public boolean hasDeadLetters() {

@@ -371,13 +371,6 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
         return lastId > 0 || !drops.isEmpty();
     }
 
-    /** Whether the encoding needs cluster version 10. Visits every session. */
-    public boolean hasUsersOrEndedSubscriptions() {
-        return sessions.stream()
-                .anyMatch(each ->
-                        !each.attachment.userKey().isEmpty() || !each.ended().isEmpty());
-    }
-
     @Override
     public long memoryBytes() {
         return memoryBytes;

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.stream.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -16,7 +15,6 @@ import io.penstock.schema.Verdict;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.check.MessageCheck;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,14 +236,6 @@ public final class BundleChecker {
 
     State state() {
         return state;
-    }
-
-    /** Names what some node of the cluster cannot compile, or returns null. */
-    String newSyntax(Predicate<ClusterFeature> supported) {
-        if (compiled.hasLongPropertyNames() && !supported.test(ClusterFeature.UNICODE_PROPERTIES)) {
-            return "a pattern has a Unicode property outside RE2";
-        }
-        return supported.test(ClusterFeature.SCHEMA_SYNTAX) ? null : compiled.newSyntax();
     }
 
     /** Why compiling failed, or null. */

@@ -1,21 +1,17 @@
 package io.penstock.jetstream.stream.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schema.StoredSchemas;
-import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
-import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.schema.Bundle;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** A request to replace a stream's schemas. A schema thread reads and compiles it; then it belongs to the loop. */
 public final class SchemaChange {
@@ -35,18 +31,6 @@ public final class SchemaChange {
 
     public SchemaChange(AccountContext account) {
         this.account = account;
-    }
-
-    public static ApiError notUpgraded() {
-        return OwnError.CLUSTER_NOT_UPGRADED.of("schemas need all servers of the cluster to be upgraded");
-    }
-
-    /** Returns the refusal for a cluster with nodes that cannot compile the prepared bundle, or null if all can. */
-    public ApiError refusalByOlderNodes(Predicate<ClusterFeature> supported) {
-        String syntax = checker == null ? null : checker.newSyntax(supported);
-        return syntax == null
-                ? null
-                : OwnError.CLUSTER_NOT_UPGRADED.of(syntax + ", which needs all servers of the cluster to be upgraded");
     }
 
     /** @param done runs on the loop, with null or the reason for a refusal */

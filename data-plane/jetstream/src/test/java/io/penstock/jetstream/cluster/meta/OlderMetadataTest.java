@@ -1,9 +1,11 @@
 package io.penstock.jetstream.cluster.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.penstock.protocol.binary.ByteWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What earlier versions left on disk, written here field by field as they did. */
@@ -32,14 +34,17 @@ class OlderMetadataTest {
     }
 
     @Test
-    void snapshotsKeepTheOlderFormatUntilAClusterVersionIsRecorded() {
-        MetaState state = MetaState.EMPTY.withOrigin(42);
-        assertThat(state.encode()).containsExactly(2, 42, 0, 0);
+    void readsTheSnapshotsOfEarlierFormatsAndWritesThemAgainUnchangedInMeaning() {
+        MetaState second = MetaState.decode(new byte[] {2, 42, 0, 0});
+        MetaState third = MetaState.decode(new byte[] {3, 3, 42, 0, 0});
+        MetaState fourth = MetaState.decode(new byte[] {4, 8, 1, 42, 0, 0});
 
-        MetaState read = MetaState.decode(state.withClusterVersion(3).encode());
-
-        assertThat(read.clusterVersion()).isEqualTo(3);
-        assertThat(read.origin()).isEqualTo(42);
+        assertThat(Stream.of(second, third, fourth).map(state -> MetaState.decode(state.encode())))
+                .extracting(MetaState::clusterVersion, MetaState::balancerPaused, MetaState::origin, MetaState::deleted)
+                .containsExactly(
+                        tuple(0, false, 42L, DeletedStreams.UNLISTED),
+                        tuple(3, false, 42L, DeletedStreams.UNLISTED),
+                        tuple(8, true, 42L, DeletedStreams.UNLISTED));
     }
 
     @Test

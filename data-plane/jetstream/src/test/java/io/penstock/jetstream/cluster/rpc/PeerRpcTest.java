@@ -66,19 +66,6 @@ class PeerRpcTest {
     }
 
     @Test
-    void aNewRequestIsRefusedByNameForAnOlderPeerWhichStillGetsTheOldOnes() {
-        cluster.version("n2", 1);
-        assertThat(n1.supports("n2", NEW)).isFalse();
-        assertThat(ask("n2", NEW)).isEqualTo("request 'usage?' needs link version 2, and the link to n2 has version 1");
-        assertThat(askRaw("{\"ask\":\"usage?\",\"account\":\"A\"}"))
-                .asString()
-                .contains("'usage?' needs link version 2");
-        assertThat(handled).isEmpty();
-        assertThat(ask("n2", new PeerRequest.Member("G")))
-                .isEqualTo(new PeerRequest.MemberReply(true, null, null, null));
-    }
-
-    @Test
     void saysWhyItCannotReadARequest() {
         assertThat(askRaw("{\"ask\":\"later\"}")).asString().contains("nobody answers later");
         assertThat(askRaw("{\"ask\":\"hello\"}")).asString().contains("nobody answers hello");

@@ -91,12 +91,12 @@ class VerbTest {
                 new PeerRequest.Adopt("A", config, 5),
                 "{'ask':'adopt','account':'A','config':" + text(JetStreamJson.write(config)) + ",'created':5}");
         request(new PeerRequest.StreamInfos("A", List.of("S")), "{'ask':'infos','account':'A','streams':['S']}");
-        request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
-        request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
+        String update = "{'ask':'status-update','base':7,'full':false,'status':{" + STATUS_FIELDS;
+        request(new PeerRequest.StatusUpdate(7, false, status(4, "A")), update + ",'loops':4,'memory_bound':['A']}}");
         request(
-                status(0, List.of(), new FreePlanUse(1, 2), new FreePlanUse(3, 4)),
-                "{'ask':'status'," + STATUS_FIELDS
-                        + ",'free_plan_files':{'limit':1,'used':2},'free_plan_memory':{'limit':3,'used':4}}");
+                new PeerRequest.StatusUpdate(
+                        7, false, status(0, List.of(), new FreePlanUse(1, 2), new FreePlanUse(3, 4))),
+                update + ",'free_plan_files':{'limit':1,'used':2},'free_plan_memory':{'limit':3,'used':4}}}");
         PeerRequest.Skipped skipped = new PeerRequest.Skipped("A", List.of(Long.MIN_VALUE, 1L), List.of("n1"));
         request(skipped, "{'ask':'skipped?','account':'A','requests':[-9223372036854775808,1],'witnesses':['n1']}");
         reply(skipped, new PeerRequest.SkippedReply(Set.of(-1L)), "{'requests':[-1]}");
@@ -112,7 +112,6 @@ class VerbTest {
                 "{'ask':'status-update','base':7,'full':true,'status':{" + STATUS_FIELDS + "}}");
         request(new PeerRequest.FullStatusWanted(), "{'ask':'full-status'}");
         request(new PeerRequest.AccountsEnabled(List.of("A")), "{'ask':'accounts','accounts':['A']}");
-        request(new PeerRequest.Status(), "{'ask':'status?'}");
         request(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.STORAGE, 3, true),
                 "{'ask':'quota','account':'A','resource':'STORAGE','tier':3,'reclaim':true}");
@@ -190,7 +189,6 @@ class VerbTest {
                 "{'capacity':5,'max_file':6,'disk':7,'loops':[0.5],'groups':[{'name':'G','loop':0," + sizeJson
                         + ",'busy':0.5,'voters':['n1'],'current':[],'streams':[{'account':'A','name':'S'," + sizeJson
                         + ",'busy':0.25,'too_large':true}]}]}");
-        reply(new PeerRequest.Status(), status(0), "{" + STATUS_FIELDS + "}");
         reply(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.MEMORY, 0, false),
                 new PeerRequest.QuotaCountReply(Map.of(1L << 60, 1L), Map.of(), List.of("G"), 2, 3, 4),
