@@ -7,11 +7,6 @@ import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingSimNode.Message;
-import io.penstock.jetstream.state.consumer.ConsumerCopy;
-import io.penstock.jetstream.state.consumer.ConsumerProgress;
-import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.protocol.jetstream.AckPolicy;
-import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,10 +35,8 @@ class FailoverConsumersTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void copiesFollowChangesAndAnIdleMirrorWritesNothing(boolean olderOrigin) {
-        regions.gateways.olderOrigins = olderOrigin;
+    @Test
+    void copiesFollowChangesAndAnIdleMirrorWritesNothing() {
         mirrored("S", "");
         east.consumer("M", "own", "'description':'mine'");
         west.consumer("S", "own", "");
@@ -79,30 +72,14 @@ class FailoverConsumersTest extends TestingFailover {
     }
 
     @Test
-    void copiesSeveralPagesAndShowsWhatALimitRefuses() {
-        regions.gateways.olderOrigins = true;
-        west.stream("S", "");
-        for (int i = 100; i < 240; i++) {
-            west.consumer("S", "c" + i, "");
-        }
-        east.stream("M", mirrorOf("S") + ",'max_consumers':139");
-        settle();
-        assertThat(east.info("M").at("/failover/failed").toString()).contains("c239", "maximum consumers");
-        west.ok("CONSUMER.DELETE.S.c227", "");
-        settle();
-        assertThat(consumers("M")).isEqualTo(consumers("S"));
-        assertThat(east.info("M").get("failover").has("failed")).isFalse();
-    }
-
-    @Test
     void aPositionStopsAtTheMirrorsEndAndALateAckHitsNoOtherMessage() {
-        regions.gateways.olderOrigins = true;
-        west.stream("S", "'subjects':['s.>']");
-        east.stream("M", mirrorOf("S") + ",'max_msg_size':5");
+        mirrored("S", "");
         west.consumer("S", "c", "");
         publish(west, 1, 1);
-        west.json("s.a", "too large for the mirror");
         work(west, "S.c", 1);
+        settle();
+        deafen("S");
+        west.json("s.a", "never copied");
         Message lost = pull(west, "S.c", 1).getFirst();
         settle();
         failOver();
@@ -111,22 +88,6 @@ class FailoverConsumersTest extends TestingFailover {
         east.request(lost.reply(), "+ACK");
         assertThat(east.ok("CONSUMER.INFO.S.c", "").get("num_ack_pending").asInt())
                 .isOne();
-    }
-
-    @Test
-    void aCopyListsABoundedNumberOfUnfinishedMessages() {
-        ConsumerState consumer = new ConsumerState(
-                1,
-                "c",
-                0,
-                ConsumerConfig.builder().ackPolicy(AckPolicy.EXPLICIT).build());
-        for (int i = 1; i <= ConsumerCopy.MAX_UNFINISHED + 1; i++) {
-            consumer.deliver(i, 0, 0);
-        }
-        ConsumerProgress copied =
-                ConsumerCopy.of(consumer, null, Long.MAX_VALUE, true, true).progress();
-        assertThat(copied.pending()).hasSize(ConsumerCopy.MAX_UNFINISHED);
-        assertThat(copied.deliveredStream()).isEqualTo(ConsumerCopy.MAX_UNFINISHED);
     }
 
     @ParameterizedTest
@@ -223,35 +184,6 @@ class FailoverConsumersTest extends TestingFailover {
                 .isEqualTo(10071);
         assertThat(watcher).map(Message::payload).containsExactly("new");
         assertThat(east.messages("KV_b")).isOne();
-    }
-
-    @Test
-    void aBucketKeepsAValueUntilTheMirrorHasItsSuccessor() {
-        regions.gateways.olderOrigins = true;
-        west.stream("KV_b", "'subjects':['s.>'],'max_msgs_per_subject':1");
-        east.stream("M", mirrorOf("KV_b") + ",'max_msg_size':5");
-        publish(west, 1, 1);
-        settle();
-        west.json("s.a", "too large for the mirror");
-        settle();
-        assertThat(east.messages("M")).isOne();
-    }
-
-    @Test
-    void aFullMirrorOfAnObjectBucketGetsRoomFromDeletedObjects() {
-        regions.gateways.olderOrigins = true;
-        west.stream("OBJ_b", "'subjects':['s.>']");
-        east.stream("M", mirrorOf("OBJ_b") + ",'max_msgs':3,'discard':'new'");
-        west.json("s.kept", "x");
-        publish(west, 1, 2);
-        west.json("s.next", "x");
-        settle();
-        west.ok("STREAM.PURGE.OBJ_b", "{'filter':'s.a'}");
-        settle();
-        assertThat(east.ok("STREAM.INFO.M", "{'subjects_filter':'>'}")
-                        .at("/state/subjects")
-                        .toString())
-                .isEqualTo("{\"s.kept\":1,\"s.next\":1}");
     }
 
     @Test

@@ -18,12 +18,13 @@ class FailoverLossTest extends TestingFailover {
 
     /** M gets only the first of two messages. */
     private void lagging(String origin, String more) {
-        regions.gateways.olderOrigins = true;
         west.stream(origin, "'subjects':['s.>']" + more);
         west.consumer(origin, "c", "");
-        east.stream("M", mirrorOf(origin) + ",'max_msg_size':5");
+        east.stream("M", mirrorOf(origin));
         publish(west, 1, 1);
-        west.json("s.b", "too large");
+        settle();
+        deafen(origin);
+        west.json("s.b", "never copied");
         settle();
     }
 
@@ -110,9 +111,16 @@ class FailoverLossTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(strings = {"S", "KV_b"})
     void aSecondMirrorKeepsWhatThePromotedOneNeverHad(String origin) {
-        lagging(origin, origin.equals("S") ? QUEUE : "");
+        mirrored(origin, origin.equals("S") ? QUEUE : "");
+        west.consumer(origin, "c", "");
         north.stream("SECOND", mirrorOf(origin));
+        publish(west, 1, 1);
         settle();
+        regions.gateways.silent.add("east");
+        west.json("s.b", "only in the north");
+        settle();
+        regions.cut(westRegion);
+        regions.gateways.silent.clear();
         failOver();
         publish(east, 3, 3);
         regions.run(10 * SECOND);
@@ -138,7 +146,6 @@ class FailoverLossTest extends TestingFailover {
     @ParameterizedTest
     @ValueSource(ints = {0, 60})
     void workOnAQueueThatWasCreatedAgainDoesNotFinishTheEarlierJobs(int secondsAhead) {
-        regions.gateways.olderOrigins = true;
         eastRegion.loops.skew = secondsAhead * SECOND;
         mirrored("S", QUEUE);
         west.consumer("S", "c", "");
@@ -149,10 +156,8 @@ class FailoverLossTest extends TestingFailover {
         assertEarlierJobsSurvive();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aQueueInMemoryThatRestartsDoesNotEmptyItsMirror(boolean olderOrigin) {
-        regions.gateways.olderOrigins = olderOrigin;
+    @Test
+    void aQueueInMemoryThatRestartsDoesNotEmptyItsMirror() {
         mirrored("S", QUEUE + ",'storage':'memory'");
         west.consumer("S", "c", "");
         publish(west, 1, 2);
@@ -163,10 +168,8 @@ class FailoverLossTest extends TestingFailover {
         assertEarlierJobsSurvive();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMirrorDoesNotInheritTheDeletionOfItsOrigin(boolean olderOrigin) {
-        regions.gateways.olderOrigins = olderOrigin;
+    @Test
+    void aMirrorDoesNotInheritTheDeletionOfItsOrigin() {
         mirrored("S", "");
         west.consumer("S", "c", "");
         publish(west, 1, 1);
@@ -176,10 +179,7 @@ class FailoverLossTest extends TestingFailover {
                 config("S", "'subjects':['$PENSTOCK.deleted.S'],'metadata':{'penstock.suspended':'true'}"));
         west.ok("CONSUMER.PAUSE.S.c", "{'pause_until':'2099-01-01T00:00:00Z'}");
         settle();
-        if (olderOrigin) {
-            assertThat(description(east.api("STREAM.PROMOTE.M", ""))).contains("name the subjects");
-        }
-        east.ok("STREAM.PROMOTE.M", olderOrigin ? "{'subjects':['s.>']}" : "");
+        east.ok("STREAM.PROMOTE.M", "");
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 
@@ -191,7 +191,7 @@ class FailoverLossTest extends TestingFailover {
         String error = east.info("M").at("/failover/error").asText();
         failOver();
         assertThat(work(east, "S.c", 9)).containsExactly("1", "2");
-        assertThat(error).contains(regions.gateways.olderOrigins ? "jobs that its present origin" : "created again");
+        assertThat(error).contains("created again");
     }
 
     @ParameterizedTest

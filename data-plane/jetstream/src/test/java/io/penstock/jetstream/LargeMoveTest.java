@@ -20,27 +20,21 @@ class LargeMoveTest {
     private int pages;
     private int sent;
 
-    /** @param olderSource whether the source ignores the wanted size, as the previous release does */
-    private void beginMove(boolean olderSource) {
+    private void beginMove() {
         nodes.create("S", "\"subjects\":[\"s\"]");
         while (sent < 250) {
             publish(2);
         }
-        nodes.nodes
-                .values()
-                .forEach(node -> node.hosts.groups().reach((peer, request) -> ask(peer, request, olderSource)));
+        nodes.nodes.values().forEach(node -> node.hosts.groups().reach(this::ask));
         nodes.move("S", OTHER);
     }
 
-    private CompletionStage<byte[]> ask(String peer, byte[] request, boolean olderSource) {
+    private CompletionStage<byte[]> ask(String peer, byte[] request) {
         PeerQuestion question = PeerQuestion.decode(request);
         boolean page = question.kind() == PeerQuestion.Kind.MESSAGES;
         pages += page ? 1 : 0;
-        byte[] heard = page && olderSource
-                ? question.kind().encode(question.group(), question.stream(), question.number())
-                : request;
         CompletableFuture<byte[]> arrived = new CompletableFuture<>();
-        var _ = nodes.cluster.loop(peer).schedule(SECOND / 25, () -> arrived.complete(heard));
+        var _ = nodes.cluster.loop(peer).schedule(SECOND / 25, () -> arrived.complete(request));
         return arrived.thenCompose(bytes -> nodes.nodes.get(peer).hosts.groups().answer(bytes));
     }
 
@@ -67,20 +61,14 @@ class LargeMoveTest {
 
     @Test
     void finishesInFewPagesUnderTenMegabytesASecond() {
-        beginMove(false);
+        beginMove();
         finishUnderWrites(2, 8);
-    }
-
-    @Test
-    void finishesWithASourceOfThePreviousRelease() {
-        beginMove(true);
-        finishUnderWrites(10, 50);
     }
 
     @Test
     void leavesNoGapWhenTheTargetChangesItsLeaderMidway() {
         nodes.moveOther("n1");
-        beginMove(false);
+        beginMove();
         nodes.cluster.runUntil(() -> pages == 2, 10 * SECOND);
         nodes.moveOther("n2");
         finishUnderWrites(10, 12);

@@ -107,23 +107,6 @@ class MoveOrderTest {
     }
 
     @Test
-    void keepsOrderWithAnOlderSourceThatNeverSaysItHasCaughtUp() {
-        start("");
-        nodes.questions.rewrite = request -> {
-            PeerQuestion question = PeerQuestion.decode(request);
-            if (question.kind() == PeerQuestion.Kind.PASS_ON) {
-                byte[] head = question.kind().encode(question.group(), question.stream(), 0);
-                System.arraycopy(head, 0, request, 0, head.length);
-            }
-            return request;
-        };
-        nodes.move("S", OTHER);
-        publishUntil(() -> nodes.group("S").equals(OTHER));
-        publishForASecond();
-        assertStoredInOrderAfter(SECOND / 10);
-    }
-
-    @Test
     void publishesDoNotWaitOnceTheSourceHasStoppedListening() {
         start("");
         moveAndPublishThree();

@@ -1,6 +1,8 @@
 package io.penstock.jetstream;
 
 import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
+import static io.penstock.jetstream.TestingRegions.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.JetStreamLimits;
@@ -37,10 +39,8 @@ class StandbySafetyTest extends TestingFailover {
         assertThat(payloads(eastRegion, "M")).containsExactly(kept);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anOriginCreatedAgainByAClockThatIsBehindRemovesNoJob(boolean olderOrigin) {
-        regions.gateways.olderOrigins = olderOrigin;
+    @Test
+    void anOriginCreatedAgainByAClockThatIsBehindRemovesNoJob() {
         mirrored("S", QUEUE);
         publish(west, 1, 1);
         settle();
@@ -50,10 +50,38 @@ class StandbySafetyTest extends TestingFailover {
         assertThat(machine(regions.get(1), "S").created())
                 .isLessThan(machine(eastRegion, "M").store().timestampOf(1));
         regions.run(10 * SECOND);
-        regions.gateways.olderOrigins = false;
-        regions.run(10 * SECOND);
         assertThat(payloads(eastRegion, "M")).containsExactly("1");
-        assertThat(east.info("M").at("/failover/stopped").asBoolean()).isEqualTo(!olderOrigin);
+        assertThat(east.info("M").at("/failover/stopped").asBoolean()).isTrue();
+    }
+
+    @Test
+    void aPlainMirrorWithMessagesOfAnEarlierOriginKeepsThemAndStopsAsAStandby() {
+        west.stream("S", "'subjects':['s.>']");
+        east.stream("M", "'mirror':{'name':'S'}");
+        publish(west, 1, 2);
+        settle();
+        west.ok("STREAM.DELETE.S", "");
+        west.stream("S", "'subjects':['s.>'],'first_seq':10");
+        publish(west, 3, 3);
+        regions.run(30 * SECOND);
+
+        makeStandby("M", "S", "");
+
+        assertThat(payloads(eastRegion, "M")).startsWith("1", "2");
+        assertThat(east.info("M").at("/failover/stopped").asBoolean()).isTrue();
+        assertThat(east.info("M").at("/failover/error").asText())
+                .contains("restored or replaced", "create a new failover mirror");
+    }
+
+    @Test
+    void aStandbyOfAStandbyIsRefusedByName() {
+        mirrored("S", "");
+        assertThat(description(north.api("STREAM.CREATE.N", config("N", mirrorOf("M")))))
+                .contains("stream M is a failover mirror itself: mirror its origin instead");
+
+        north.stream("N", "'mirror':{'name':'M'}");
+        assertThat(description(north.api("STREAM.UPDATE.N", config("N", mirrorOf("M")))))
+                .contains("is a failover mirror itself");
     }
 
     @ParameterizedTest

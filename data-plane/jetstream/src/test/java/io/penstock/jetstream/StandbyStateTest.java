@@ -305,14 +305,12 @@ class StandbyStateTest extends TestingFailover {
 
     @Test
     void aNewStandbyReplacesOneWithAGap() {
-        regions.gateways.olderOrigins = true;
         west.stream("S", "'subjects':['s.>']");
         west.consumer("S", "c", "");
-        east.stream("OLD", mirrorOf("S") + ",'max_msgs':2");
+        east.stream("OLD", "'mirror':{'name':'S'},'max_msgs':2");
         publish(west, 1, 3);
         settle();
-        regions.gateways.olderOrigins = false;
-        settle();
+        makeStandby("OLD", "S", ",'max_msgs':2");
         assertThat(east.info("OLD").at("/failover/error").asText())
                 .contains("lacks 1 ", "create a new failover mirror");
         east.stream("M", mirrorOf("S"));
@@ -323,15 +321,14 @@ class StandbyStateTest extends TestingFailover {
     }
 
     @Test
-    void theFirstCutKeepsWhatAnOlderOriginHadPurgedOrDeleted() {
-        regions.gateways.olderOrigins = true;
-        mirrored("S", "");
+    void theFirstCutKeepsWhatThePlainMirrorHadKept() {
+        west.stream("S", "'subjects':['s.>']");
+        east.stream("M", "'mirror':{'name':'S'}");
         publish(west, 1, 5);
         settle();
         west.ok("STREAM.PURGE.S", "{'seq':3}");
         west.ok("STREAM.MSG.DELETE.S", "{'seq':4,'no_erase':true}");
-        regions.gateways.olderOrigins = false;
-        settle();
+        makeStandby("M", "S", "");
         eastRegion.restart();
         settle();
         west.ok("STREAM.MSG.DELETE.S", "{'seq':5,'no_erase':true}");
@@ -434,25 +431,5 @@ class StandbyStateTest extends TestingFailover {
                         .path("duplicate")
                         .asBoolean())
                 .isTrue();
-    }
-
-    @Test
-    void aStandbyOfTheLastReleaseBeginsToTakeCutsAndShowsItsGap() {
-        regions.gateways.olderOrigins = true;
-        west.stream("S", "'subjects':['s.>']" + QUEUE);
-        west.consumer("S", "c", "");
-        east.stream("M", mirrorOf("S") + ",'max_msgs':2");
-        publish(west, 1, 3);
-        settle();
-        assertThat(payloads(eastRegion, "M")).containsExactly("2", "3");
-        regions.gateways.olderOrigins = false;
-        settle();
-        publish(west, 4, 5);
-        assertThat(east.info("M").at("/failover/gap").asLong()).isOne();
-        work(west, "S.c", 1);
-        settle();
-        assertThat(east.info("M").at("/failover/gap").asLong()).isZero();
-        promote();
-        assertThat(work(east, "S.c", 9)).containsExactly("2", "3", "4", "5");
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingRegions.SECOND;
+import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +30,12 @@ abstract class TestingFailover {
     void mirrored(String origin, String more) {
         west.stream(origin, "'subjects':['s.>'],'allow_direct':true" + more);
         east.stream("M", mirrorOf(origin));
+        settle();
+    }
+
+    /** Turns a plain mirror into a standby, which then has messages from before its first cut. */
+    void makeStandby(String mirror, String origin, String more) {
+        east.ok("STREAM.UPDATE." + mirror, config(mirror, mirrorOf(origin) + more));
         settle();
     }
 

@@ -41,9 +41,6 @@ final class TestingGateways {
     /** Whether the system account's messages are dropped, so that regions do not learn of each other's streams. */
     boolean systemSilent;
 
-    /** Whether origins do not know the question for cuts, as in release 0.4.0. */
-    boolean olderOrigins;
-
     /** Whether regions do not say that they record supersessions, as in release 0.5. */
     boolean withoutSupersession;
 
@@ -150,11 +147,8 @@ final class TestingGateways {
         @Override
         public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
             String asked = LetterCalls.streamAskedBy(subject, reply);
-            if (asked != null && payload.length > 2 && payload[0] == 'F') {
-                if (deaf.contains(asked)) {
-                    return true;
-                }
-                payload[2] = olderOrigins && payload[2] == 'G' ? (byte) '?' : payload[2];
+            if (asked != null && payload.length > 2 && payload[0] == 'F' && deaf.contains(asked)) {
+                return true;
             }
             if (withoutSupersession && subject.equals("$JS.REGION.HEAD")) {
                 payload = new String(payload, UTF_8)

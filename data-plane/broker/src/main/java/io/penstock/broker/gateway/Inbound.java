@@ -87,8 +87,8 @@ final class Inbound extends GatewayConnection {
     void introduced(GatewayInfo info) {
         if (connect == null || !connect.region().equals(info.region())) {
             unauthorized("it did not introduce itself");
-        } else if (info.foreignRefusal() != null) {
-            refuse(ClosedReason.WRONG_GATEWAY, info.foreignRefusal());
+        } else if (info.refusal() != null) {
+            refuse(ClosedReason.WRONG_GATEWAY, info.refusal());
         }
     }
 

@@ -86,7 +86,7 @@ final class Outbound extends GatewayConnection {
     void introduced(GatewayInfo info) {
         if (info.region().isEmpty()) {
             fail(ClosedReason.INCORRECT_PORT, "it is no gateway port");
-        } else if (info.foreignRefusal() == null && !info.region().equals(target.region())) {
+        } else if (info.refusal() == null && !info.region().equals(target.region())) {
             fail(
                     ClosedReason.WRONG_GATEWAY,
                     "it belongs to gateway \"" + ForeignServer.printable(info.region()) + "\"");
@@ -106,8 +106,8 @@ final class Outbound extends GatewayConnection {
                         target.address().password())
                 .line());
         // A nats-server logs an error only after a CONNECT.
-        if (remote().foreignRefusal() != null) {
-            refuse(ClosedReason.WRONG_GATEWAY, remote().foreignRefusal());
+        if (remote().refusal() != null) {
+            refuse(ClosedReason.WRONG_GATEWAY, remote().refusal());
             return;
         }
         say(own);

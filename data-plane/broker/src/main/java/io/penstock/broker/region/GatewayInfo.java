@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * @param region empty when the sender is no gateway
  * @param lameDuck whether those who dialled the sender should move to another node
  * @param told whether the sender dialled and has sent the interest that it had then
- * @param relaysQueues whether the sender takes messages that were relayed for a queue group
+ * @param relaysQueues whether the sender takes messages that were relayed for a queue group, as no release before 0.5.1 does
  * @param gossip null when the sender is a nats-server, whose greeting has none
  */
 public record GatewayInfo(
@@ -59,14 +59,18 @@ public record GatewayInfo(
                 GatewayGossip.NONE);
     }
 
-    /** Why a nats-server gets no gateway, for the logs of both sides; null for one of our nodes. */
-    public String foreignRefusal() {
-        if (gossip != null) {
+    /** Why the sender gets no gateway, for the logs of both sides; null if it gets one. */
+    public String refusal() {
+        if (gossip != null && relaysQueues) {
             return null;
         }
-        return "Rejecting gateway \"" + ForeignServer.printable(region) + "\", server \""
-                + ForeignServer.printable(serverName)
-                + "\" is " + ("nats-server " + ForeignServer.printable(version)).strip()
+        String who = "Rejecting gateway \"" + ForeignServer.printable(region) + "\", server \""
+                + ForeignServer.printable(serverName) + "\" ";
+        if (gossip != null) {
+            return who
+                    + "runs a release before 0.6.0: upgrade all regions to 0.6.0 first, or stop that region and start it on this release";
+        }
+        return who + "is " + ("nats-server " + ForeignServer.printable(version)).strip()
                 + " and Penstock has gateways to Penstock clusters only; link it as a leaf node instead";
     }
 

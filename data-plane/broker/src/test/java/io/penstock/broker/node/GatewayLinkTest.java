@@ -162,6 +162,8 @@ class GatewayLinkTest {
                     "attempted to connect to gateway port",
                     "PING\r\n",
                     "Authorization Violation",
+                    TestingGateway.greeting("west", "u", "p").replace("\"queue_relay\":true", "\"queue_relay\":false"),
+                    "upgrade all regions to 0.6.0 first",
                     "GET / HTTP/1.1\r\n",
                     "Unknown Protocol Operation",
                     "RS+ A x\r\n",

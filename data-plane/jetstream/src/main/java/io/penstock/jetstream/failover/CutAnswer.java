@@ -41,7 +41,7 @@ sealed interface CutAnswer {
      * @param progress in urgent cuts, changes whenever the origin hands a message over
      * @param receivers those since the standby's last cut
      * @param redriven in urgent cuts, whether a consumer has redriven jobs
-     * @param nextConsumerAtStart see {@link Provenance.Leader}; 0 from an earlier release
+     * @param nextConsumerAtStart see {@link Provenance.Leader}
      */
     record Offer(
             long heldNanos,
@@ -84,10 +84,10 @@ sealed interface CutAnswer {
                         in.varint(),
                         in.varint(),
                         in.varint(),
-                        in.hasMore() ? in.int64() : 0,
-                        in.hasMore() ? Receivers.read(in) : List.of(),
-                        in.hasMore() && in.bool(),
-                        in.hasMore() ? in.varint() : 0);
+                        in.int64(),
+                        Receivers.read(in),
+                        in.bool(),
+                        in.varint());
             default -> new Preparing();
         };
     }

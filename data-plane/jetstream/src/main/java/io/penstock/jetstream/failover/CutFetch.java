@@ -119,7 +119,7 @@ final class CutFetch {
             return;
         }
         CutPage page = CutPage.read(new ByteReader(reply.body()));
-        if (page.number() != pages && page.number() != CutPage.UNNUMBERED) {
+        if (page.number() != pages) {
             size.shrink();
             round.end(Round.stall(Stall.Reason.ORIGIN_UNREACHABLE, "a part of the copy was lost on its way"));
             return;

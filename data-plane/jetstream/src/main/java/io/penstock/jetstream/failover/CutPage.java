@@ -8,11 +8,10 @@ import io.penstock.protocol.binary.ByteWriter;
  *
  * @param last the sequence of the last message
  * @param stateLength of the whole state; 0 while messages are left
- * @param number counts from 0; {@link #UNNUMBERED} from an older origin
+ * @param number counts from 0
  * @param more whether the next page follows without a request
  */
 record CutPage(int count, long last, byte[] messages, int stateLength, byte[] state, int number, boolean more) {
-    static final int UNNUMBERED = -1;
     static final int MIN_BYTES = 64 << 10;
     static final int MAX_BYTES = 2 << 20;
 
@@ -43,7 +42,7 @@ record CutPage(int count, long last, byte[] messages, int stateLength, byte[] st
                 in.block(),
                 (int) in.varint(),
                 in.block(),
-                in.hasMore() ? (int) in.varint() : UNNUMBERED,
-                in.hasMore() && in.bool());
+                (int) in.varint(),
+                in.bool());
     }
 }

@@ -8,7 +8,6 @@ import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.sourcing.MirrorFeed;
 import io.penstock.jetstream.sourcing.Progress;
-import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.RedrivenJobs;
@@ -20,7 +19,6 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
-import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -31,10 +29,11 @@ import java.util.function.Consumer;
 
 /** The leader of a standby. It runs one {@link Round} after another until the standby is promoted. Owned by the loop. */
 public final class FailoverMirror implements MirrorFeed {
-    /** From the start of a round to the next, after a failure and for an older origin. */
+    /** From the start of a round to the next, after a failure. */
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private static final int MAX_WAITING = 1_024;
+    private static final int MAX_SHOWN_FAILURES = 16;
 
     private static final String CATCHING_UP = "the mirror is still catching up";
     private static final String REPLACE = ": create a new failover mirror, and delete this one once that has caught up";
@@ -44,7 +43,6 @@ public final class FailoverMirror implements MirrorFeed {
     private final StandbyState state;
     private final GroupLoop loop;
     private final LetterCalls calls;
-    private final OlderOrigin older;
     private final HandOvers handOvers;
     private final CutTaker cuts;
 
@@ -59,10 +57,7 @@ public final class FailoverMirror implements MirrorFeed {
 
     private Round round;
 
-    /** Whether the mirror's own link copies the messages, because there are no cuts. */
-    private boolean linked;
-
-    /** Whether the origin gives cuts that the standby must not take. */
+    /** Whether the first cut would remove messages that the origin may never have had. */
     private boolean refusesCuts;
 
     private Stall failure;
@@ -73,11 +68,8 @@ public final class FailoverMirror implements MirrorFeed {
         this.state = machine.features().standby();
         this.loop = stream.group().loop();
         this.calls = new LetterCalls(stream.account());
-        this.older = new OlderOrigin(stream);
         this.handOvers = new HandOvers(stream, () -> copyNow(Urgency.HAND_OVER, _ -> {}));
         this.cuts = new CutTaker(stream, handOvers);
-        // A plain mirror that becomes a standby has its link already.
-        this.linked = stream.feature(SourceLinks.class) != null;
     }
 
     @Override
@@ -142,47 +134,34 @@ public final class FailoverMirror implements MirrorFeed {
         Round current = new Round(stream, calls, outcome -> ended(outcome, loop.steady() - began));
         round = current;
         if (state.takesCuts()) {
-            current.run(() -> takeCut(current, asked));
+            current.run(() -> cuts.take(current, asked));
         } else {
-            current.call(
-                    current.origin(),
-                    FailoverService.givesCuts(),
+            current.ask(
+                    FailoverService.originState(),
                     LetterCalls.TIMEOUT_NANOS,
-                    reply -> choose(current, asked, reply));
+                    answer -> takeFirstCut(current, asked, OriginState.read(answer)));
         }
     }
 
-    private void choose(Round current, Urgency asked, LetterReply reply) {
-        refusesCuts = reply.isOk() && !older.allowsCuts(OriginState.read(new ByteReader(reply.body())));
-        if (reply.isOk() && !refusesCuts) {
-            takeCut(current, asked);
-        } else if (reply.isOk() || FailoverService.isFromOlderRelease(reply)) {
-            copyAsBefore(current);
+    private void takeFirstCut(Round current, Urgency asked, OriginState origin) {
+        refusesCuts = !FirstCut.isSafe(machine, origin);
+        if (refusesCuts) {
+            current.end(Round.stall(
+                    Stall.Reason.ORIGIN_RECREATED,
+                    "the mirror has stopped, because it has messages from before its origin was restored or replaced"
+                            + REPLACE));
         } else {
-            current.fail(reply);
+            cuts.take(current, asked);
         }
     }
 
-    private void takeCut(Round current, Urgency asked) {
-        link(false);
-        cuts.take(current, asked);
-    }
-
-    private void copyAsBefore(Round current) {
-        link(true);
-        older.copy(current);
-    }
-
-    private void link(boolean wanted) {
-        if (linked != wanted) {
-            linked = wanted;
-            stream.feature(SourceLinks.class).reconfigured();
-        }
+    private boolean hasStopped() {
+        return refusesCuts || !state.stopped().isEmpty();
     }
 
     private void ended(Stall outcome, long tookNanos) {
         failure = outcome;
-        long pause = outcome == null && !linked ? cuts.pauseNanos() : PERIOD_NANOS - tookNanos;
+        long pause = outcome == null ? cuts.pauseNanos() : PERIOD_NANOS - tookNanos;
         beginAfter(waiting.isEmpty() ? pause : 0);
         tell(error());
         handOvers.roundEnded();
@@ -213,13 +192,13 @@ public final class FailoverMirror implements MirrorFeed {
         if (staged != null && asked.onlyStages()) {
             return LetterReply.ok(staged.encode());
         }
-        if (!error.isEmpty() && state.stopped().isEmpty()) {
+        if (!error.isEmpty() && !hasStopped()) {
             return LetterReply.refused(error);
         }
         if (error.isEmpty() && cuts.lacksRedrivenJobs()) {
             return LetterReply.refused("it could not copy a consumer that has redriven jobs");
         }
-        return linked && older.isBehind() ? LetterReply.refused(CATCHING_UP) : LetterReply.ok(Headers.NONE);
+        return LetterReply.ok(Headers.NONE);
     }
 
     private Stall stall() {
@@ -231,11 +210,6 @@ public final class FailoverMirror implements MirrorFeed {
 
     private String error() {
         return stall() == null ? "" : stall().error().description();
-    }
-
-    @Override
-    public boolean replacesLink() {
-        return !linked && copies();
     }
 
     @Override
@@ -262,7 +236,7 @@ public final class FailoverMirror implements MirrorFeed {
                 Math.max(last, cuts.originLast()),
                 state.gap(),
                 state.missingConsumers().size(),
-                !state.stopped().isEmpty(),
+                hasStopped(),
                 error,
                 hasCut ? promotedConfig() : null);
     }
@@ -316,21 +290,23 @@ public final class FailoverMirror implements MirrorFeed {
         StandbyStatus status = status();
         info.put("takes_cuts", status.takesCuts()).put("last_seq", status.lastSequence());
         info.put("gap", status.gap()).put("stopped", status.stopped());
-        if (status.takesCuts()) {
-            long copies = machine.consumers().stream()
-                    .filter(consumer -> consumer.origin() != null)
-                    .count();
-            ConsumerCopier.describe(info, copies, state.missingConsumers());
-        } else {
-            older.describe(info);
-        }
+        info.put(
+                "consumers",
+                machine.consumers().stream()
+                        .filter(consumer -> consumer.origin() != null)
+                        .count());
+        state.missingConsumers().entrySet().stream()
+                .limit(MAX_SHOWN_FAILURES)
+                .forEach(missing -> info.withArrayProperty("failed")
+                        .addObject()
+                        .put("consumer", missing.getKey())
+                        .put("error", missing.getValue()));
         long kept = keptMessages();
         if (kept > 0) {
             info.put("kept_messages", kept);
         }
-        long copiedAt = Math.max(status.cutAt(), older.copiedAt());
-        if (copiedAt > 0) {
-            info.put("copied_at", GoTime.format(copiedAt));
+        if (status.cutAt() > 0) {
+            info.put("copied_at", GoTime.format(status.cutAt()));
         }
         String error = status.error().isEmpty() ? defect() : status.error();
         if (!error.isEmpty()) {
@@ -340,10 +316,6 @@ public final class FailoverMirror implements MirrorFeed {
 
     /** What further copying does not mend, with the way out; empty for nothing. */
     private String defect() {
-        if (refusesCuts) {
-            return "the mirror is no exact copy, because it has messages from before its origin was restored or replaced"
-                    + REPLACE;
-        }
         if (state.gap() > 0) {
             return "the mirror lacks " + state.gap() + " of its origin's earlier messages" + REPLACE;
         }

@@ -1,59 +1,46 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.SkippedSequences;
-import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
-import java.util.List;
-import java.util.stream.Stream;
+import io.penstock.storage.StreamState;
 
 /**
- * What an origin's leader tells a failover mirror at the start of a round.
+ * What an origin's leader tells a standby that has not taken a cut yet.
  *
  * @param created when the origin was created or restored, or began anew in memory
- * @param leader tells this leader from earlier ones; revisions count within it
- * @param revision of the origin's consumers; {@link #UNKNOWN} when they can change without it
- * @param first the origin has removed everything below this sequence
- * @param held how many messages the origin has up to the mirror's last sequence
- * @param positions of the origin's sources; a leader sends them once
+ * @param first the origin has removed everything below this sequence; 0 if it has lost messages to damage
  */
-record OriginState(
-        String identity,
-        long created,
-        SkippedSequences skipped,
-        long leader,
-        long revision,
-        boolean queue,
-        boolean bucket,
-        long first,
-        long last,
-        long held,
-        List<SourcePosition> positions) {
-    static final long UNKNOWN = -1;
+record OriginState(String identity, long created, SkippedSequences skipped, long first, long last) {
+    /** Fields that 0.6.0 has in this message, and does not use before a cut. */
+    private static final int UNUSED_BYTES = 18;
+
+    static OriginState of(StreamLeader stream) {
+        StreamMachine machine = stream.machine();
+        StreamState state = machine.store().state();
+        long first = state.messages() == 0 ? state.lastSequence() + 1 : state.firstSequence();
+        return new OriginState(
+                stream.identity(),
+                stream.identitySince(),
+                SkippedSequences.of(machine.config()),
+                machine.lost().count() > 0 ? 0 : first,
+                state.lastSequence());
+    }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter(128).text(identity).int64(created);
-        out.varint(skipped.first()).varint(skipped.last()).int64(leader).int64(revision);
-        out.bool(queue).bool(bucket).varint(first).varint(last).varint(held);
-        out.varint(positions.size());
-        positions.forEach(position -> position.write(out));
-        return out.toBytes();
+        out.varint(skipped.first()).varint(skipped.last()).raw(new byte[UNUSED_BYTES], 0, UNUSED_BYTES);
+        // 0.6.0 reads two more numbers.
+        return out.varint(first).varint(last).varint(0).varint(0).toBytes();
     }
 
     static OriginState read(ByteReader in) {
-        return new OriginState(
-                in.text(),
-                in.int64(),
-                new SkippedSequences(in.varint(), in.varint()),
-                in.int64(),
-                in.int64(),
-                in.bool(),
-                in.bool(),
-                in.varint(),
-                in.varint(),
-                in.varint(),
-                Stream.generate(() -> SourcePosition.read(in))
-                        .limit(in.varint())
-                        .toList());
+        String identity = in.text();
+        long created = in.int64();
+        SkippedSequences skipped = new SkippedSequences(in.varint(), in.varint());
+        in.skip(UNUSED_BYTES);
+        return new OriginState(identity, created, skipped, in.varint(), in.varint());
     }
 }

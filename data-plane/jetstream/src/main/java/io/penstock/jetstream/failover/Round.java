@@ -13,7 +13,6 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.StreamState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,7 +22,6 @@ final class Round {
     private final StreamLeader stream;
     private final LetterCalls calls;
     private final String origin;
-    private final StreamState start;
     private final Consumer<Stall> ended;
     private final List<Runnable> cleanups = new ArrayList<>(0);
     private boolean running = true;
@@ -35,7 +33,6 @@ final class Round {
         this.calls = calls;
         this.ended = ended;
         this.origin = originOf(stream);
-        this.start = stream.machine().store().state();
     }
 
     /** The stream that answers to the name of a standby's origin now. */
@@ -53,17 +50,8 @@ final class Round {
         return new Stall(reason, new ApiError(kind.of(why).code(), kind.code(), why));
     }
 
-    /** The mirror's messages when the round began. */
-    StreamState start() {
-        return start;
-    }
-
     String origin() {
         return origin;
-    }
-
-    void ask(LetterRequest request, Consumer<ByteReader> next) {
-        ask(request, LetterCalls.TIMEOUT_NANOS, next);
     }
 
     /** Asks the origin. A refusal or silence ends the round. */

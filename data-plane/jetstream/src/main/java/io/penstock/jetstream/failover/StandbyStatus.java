@@ -8,7 +8,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 /**
  * What a promotion of a standby would yield now.
  *
- * @param takesCuts false while it copies as 0.4.0 did
+ * @param takesCuts false until it has begun its first cut
  * @param cutAt when the origin last had the state of the last cut, by the standby's clock; 0 before the first cut
  * @param lastSequence a promotion drops the messages above it
  * @param originLast the highest sequence that the origin is known to have used

@@ -1,5 +1,5 @@
 /**
  * How a standby copies its origin. The origin's leader runs {@code CutFeeds}, and the standby's runs {@code FailoverMirror}
- * with a {@code CutTaker}. {@code OlderOrigin}, {@code ConsumerCopier} and {@code Removals} serve peers of release 0.4.0.
+ * with a {@code CutTaker}.
  */
 package io.penstock.jetstream.failover;

@@ -51,8 +51,7 @@ final class Handover {
     private static final long MARGIN_SECONDS = 5;
 
     private static final String UNREACHABLE = "the origin can not be reached";
-    private static final String NOT_UPGRADED =
-            "all servers of both regions must be upgraded first; if they are, create the mirror again";
+    private static final String NO_HAND_OVER = "the origin does not hand over to this mirror";
 
     enum Mode {
         /** Promotes with what the mirror has, if it cannot get everything. */
@@ -157,7 +156,7 @@ final class Handover {
         });
     }
 
-    // --- a standby that takes cuts ----------------------------------------------------------------------------------
+    // --- a standby --------------------------------------------------------------------------------------------------
 
     /** Goes on once the standby has all of a cut that begins now. */
     private void cut(Consumer<StandbyStatus> next) {
@@ -173,10 +172,6 @@ final class Handover {
         askStandby(pending, mirror, FailoverService.finalCut(), left(), reply -> {
             if (reply.isOk()) {
                 StandbyStatus status = StandbyStatus.read(reply.body());
-                if (!status.takesCuts()) {
-                    copyWithoutCuts();
-                    return;
-                }
                 if (faultOf(status).isEmpty()) {
                     next.accept(status);
                     return;
@@ -190,8 +185,8 @@ final class Handover {
 
     /** Empty when the standby has all of its last cut. */
     private static String faultOf(StandbyStatus status) {
-        if (status == null || !status.takesCuts()) {
-            return NOT_UPGRADED;
+        if (status == null) {
+            return NO_HAND_OVER;
         }
         if (!status.error().isEmpty()) {
             return status.error();
@@ -284,11 +279,11 @@ final class Handover {
         }
     }
 
-    // --- a plain mirror, or a region of 0.4.0 -----------------------------------------------------------------------
+    // --- a mirror to which the origin does not hand over ------------------------------------------------------------
 
     private void copyWithoutCuts() {
         if (mode != Mode.ANYWAY) {
-            giveUp(NOT_UPGRADED);
+            giveUp(NO_HAND_OVER);
             return;
         }
         // Only a later request is sure to follow the last publish.
@@ -458,7 +453,7 @@ final class Handover {
         return deadline - pending.waitedNanos();
     }
 
-    /** @param next gets null for a stream that is no standby, or is led by a node of 0.4.0 */
+    /** @param next gets null for a stream that is no standby */
     static void status(PendingCall pending, StreamConfig mirror, Consumer<StandbyStatus> next) {
         if (!StreamRole.of(mirror).isStandby()) {
             next.accept(null);

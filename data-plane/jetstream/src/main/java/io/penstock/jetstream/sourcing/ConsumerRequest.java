@@ -2,7 +2,6 @@ package io.penstock.jetstream.sourcing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.Subjects;
@@ -35,7 +34,7 @@ final class ConsumerRequest {
     private static final Pattern TOKEN = Pattern.compile("[!-~]{0,64}");
 
     /** The stream that copies. */
-    record Target(String stream, String account, String domain, boolean failover) {}
+    record Target(String stream, String account, String domain) {}
 
     /** Where a consumer begins: at a sequence, at a time, or with neither at the first message. */
     record Start(long sequence, Instant time) {}
@@ -88,10 +87,6 @@ final class ConsumerRequest {
             }
         }
         return checkedFilters.isEmpty();
-    }
-
-    boolean forFailover() {
-        return target.failover;
     }
 
     /** Whether this is a mirror of every message of an external origin. */
@@ -171,9 +166,6 @@ final class ConsumerRequest {
         String key = source.isMirror() ? "_nats.mirror." : "_nats.src.";
         ObjectNode metadata =
                 wanted.putObject("metadata").put(key + "acc", target.account).put(key + "stream", target.stream);
-        if (target.failover) {
-            metadata.put(ConsumerRules.FAILOVER_KEY, "true");
-        }
         if (!target.domain.isEmpty()) {
             metadata.put(key + "domain", target.domain);
         }

@@ -13,8 +13,6 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
-import io.penstock.protocol.jetstream.RetentionPolicy;
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -194,19 +192,7 @@ final class Handshake {
         } else {
             answerTicks = Math.clamp(2L * waitedTicks, ANSWER_TICKS, MAX_ANSWER_TICKS);
             stop();
-            deleteDurable(consumer);
             listener.connected(consumer);
-        }
-    }
-
-    /** A mirror that was made a failover mirror later has left a durable consumer, which would keep finished jobs. */
-    private void deleteDurable(ConsumerRequest.Created consumer) {
-        StreamConfig origin = stream.account().remote().current(source.config().name());
-        if (requests.forFailover()
-                && !consumer.acknowledged()
-                && origin != null
-                && origin.retention() != RetentionPolicy.LIMITS) {
-            stream.account().request(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
         }
     }
 

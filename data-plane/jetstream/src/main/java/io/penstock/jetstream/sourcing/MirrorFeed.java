@@ -4,9 +4,6 @@ import io.penstock.jetstream.stream.StreamFeature;
 
 /** A feature that brings a mirror's messages in place of its link. */
 public interface MirrorFeed extends StreamFeature {
-    /** When this changes, the feature calls {@link SourceLinks#reconfigured}. */
-    boolean replacesLink();
-
     Progress progress();
 
     /** Whether the mirror is only moments behind, however many messages that is. */

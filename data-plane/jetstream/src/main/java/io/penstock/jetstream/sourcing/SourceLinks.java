@@ -1,6 +1,7 @@
 package io.penstock.jetstream.sourcing;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.Source;
@@ -77,8 +78,7 @@ public final class SourceLinks implements StreamFeature {
         ConsumerRequest.Target target = new ConsumerRequest.Target(
                 Failover.firstName(config),
                 stream.account().name(),
-                stream.group().options().domain(),
-                StreamRole.of(config).isStandby());
+                stream.group().options().domain());
         boolean copies = Stall.ofConfig(config) == null && !failedOver && feed() == null;
         Map<String, SourceLink> before = new LinkedHashMap<>(links);
         Set<String> obsolete = new TreeSet<>(deletions);
@@ -87,12 +87,12 @@ public final class SourceLinks implements StreamFeature {
         for (Source source : sources.values()) {
             ConsumerRequest requests = new ConsumerRequest(
                     source, target, byName.get(source.config().name()) > 1);
-            if (requests.deleteSubject() != null) {
+            // A mirror that becomes a standby deletes its consumer, which would keep finished jobs.
+            if (requests.deleteSubject() != null && !StreamRole.of(config).isStandby()) {
                 deletions.add(requests.deleteSubject());
             }
             SourceLink link = before.get(source.key());
             boolean same = link != null
-                    && link.requests().forFailover() == requests.forFailover()
                     && link.source().config().equals(source.config())
                     && Objects.equals(link.requests().deleteSubject(), requests.deleteSubject());
             if (copies) {
@@ -192,8 +192,7 @@ public final class SourceLinks implements StreamFeature {
 
     /** Null unless a feed replaces the mirror's link. */
     MirrorFeed feed() {
-        MirrorFeed feed = stream.feature(MirrorFeed.class);
-        return feed != null && feed.replacesLink() ? feed : null;
+        return StreamLookup.copies(stream.machine().config()) ? stream.feature(MirrorFeed.class) : null;
     }
 
     /** For direct gets; null unless a mirror is at work. */

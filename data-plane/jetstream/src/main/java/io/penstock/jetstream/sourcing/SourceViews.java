@@ -64,14 +64,6 @@ public final class SourceViews {
         return statuses;
     }
 
-    /** Whether a mirror copies nothing until messages are removed. */
-    public static boolean isFullMirror(StreamLeader mirror) {
-        Stall stall = progress(mirror.machine(), mirror.machine().sources().get(Source.MIRROR_KEY))
-                .stall();
-        return stall != null
-                && (stall.reason() == Stall.Reason.STREAM_FULL || stall.reason() == Stall.Reason.ACCOUNT_LIMIT);
-    }
-
     private static String state(Progress progress) {
         if (progress.stall() != null) {
             return "stalled";

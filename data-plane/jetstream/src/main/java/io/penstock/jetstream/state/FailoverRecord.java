@@ -6,13 +6,11 @@ import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
-import java.util.List;
 import java.util.Set;
 
-/** The records with which a standby follows an origin that gives no cuts. They have no effect once it takes cuts or is promoted. */
+/** Applies the records with which earlier releases copied a standby without cuts. They have no effect once it takes cuts or is promoted. */
 public final class FailoverRecord {
     private static final int CONSUMER = 1;
     private static final int DELETE_CONSUMER = 2;
@@ -20,33 +18,6 @@ public final class FailoverRecord {
     private static final int POSITIONS = 4;
 
     private FailoverRecord() {}
-
-    /** @param limit the stream's limit of consumers, 0 for none */
-    public static byte[] consumer(long stream, ConsumerCopy copy, int limit) {
-        return copy.write(begin(stream, CONSUMER)).varint(limit).toBytes();
-    }
-
-    public static byte[] deleteConsumer(long stream, String name) {
-        return begin(stream, DELETE_CONSUMER).text(name).toBytes();
-    }
-
-    /** Removes the messages below a sequence, and the listed ones. */
-    public static byte[] remove(long stream, long below, List<Long> sequences) {
-        ByteWriter out = begin(stream, REMOVE).varint(below);
-        sequences.forEach(out::varint);
-        return out.toBytes();
-    }
-
-    /** The positions of the origin's sources. */
-    public static byte[] positions(long stream, List<SourcePosition> positions) {
-        ByteWriter out = begin(stream, POSITIONS);
-        positions.forEach(position -> position.write(out));
-        return out.toBytes();
-    }
-
-    private static ByteWriter begin(long stream, int operation) {
-        return new ByteWriter(256).u8(RecordType.FAILOVER.code()).varint(stream).u8(operation);
-    }
 
     static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
         if (!StreamRole.of(stream.config()).isStandby()

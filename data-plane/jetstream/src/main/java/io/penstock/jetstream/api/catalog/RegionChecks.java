@@ -27,6 +27,9 @@ public final class RegionChecks {
                 && (before == null || !StreamRole.of(before).isStandby())) {
             // A restored mirror may lie beside the stream that has taken over its origin's name.
             checkFailover(account, before == null ? config.mirror().name() : originOf(account, config));
+            if (before != null) {
+                checkIsNoStandby(account, originOf(account, config));
+            }
         }
         String own = account.host().options().region();
         if (own.isEmpty()) {
@@ -71,7 +74,16 @@ public final class RegionChecks {
     static void checkCreate(HostedAccount account, StreamConfig config) {
         AccountPolicy.checkFormerName(account, config);
         if (StreamRole.of(config).isStandby()) {
-            checkFailover(account, originOf(account, config));
+            String origin = originOf(account, config);
+            checkFailover(account, origin);
+            checkIsNoStandby(account, origin);
+        }
+    }
+
+    private static void checkIsNoStandby(HostedAccount account, String origin) {
+        StreamConfig config = account.context().remote().config(origin);
+        if (config != null && StreamRole.of(config).isStandby()) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(StreamRole.notAnOrigin(origin));
         }
     }
 

@@ -54,9 +54,6 @@ public final class ConsumerState {
     /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */
     int snapshot;
 
-    /** The {@link ConsumerTable#revision} of its last change. */
-    long revision;
-
     private ConsumerOrigin origin;
     private boolean mirrorReader;
 

@@ -159,10 +159,6 @@ public final class ConsumerTable {
         return revision;
     }
 
-    public boolean changedSince(String name, long earlierRevision) {
-        return get(name).revision > earlierRevision;
-    }
-
     /** All present consumers have a lower id. */
     public int nextId() {
         return nextId;
@@ -298,7 +294,7 @@ public final class ConsumerTable {
     // --- digest and checkpoints -----------------------------------------------------------------------------------
 
     private void changed(ConsumerState consumer) {
-        consumer.revision = ++revision;
+        revision++;
         if (keepsDigest && stale.add(consumer.name()) && stale.size() > MOST_STALE) {
             refresh(stale.removeFirst());
         }

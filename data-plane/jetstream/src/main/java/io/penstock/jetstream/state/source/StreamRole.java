@@ -65,4 +65,9 @@ public enum StreamRole {
             case SUPERSEDED -> Set.of(ORDINARY, PROMOTED, HANDING_OVER, STANDBY);
         };
     }
+
+    /** Why a standby cannot have a standby of its own. */
+    public static String notAnOrigin(String standby) {
+        return "stream " + standby + " is a failover mirror itself: mirror its origin instead";
+    }
 }
