@@ -206,14 +206,8 @@ suite_recovery() {
 }
 
 suite_regions() {
-  . "$ROOT/tests/deploy/upgrade.sh"
   install_go_tools; install_browser; install_clients; build_all; short_lived_nodes
-  local release
-  for release in "$STANDBY_RELEASE" "$MIXED_RELEASE"; do
-    if is_built "$release" data-plane/server || has_commit "$release"; then build_release "$release" data-plane/server; fi
-  done
-  tagged_tests regions -Dtest.excluded.tags= -Dpenstock.previous.server="$(release_server "$STANDBY_RELEASE")" \
-    -Dpenstock.server.0.5="$(release_server "$MIXED_RELEASE")"
+  tagged_tests regions -Dtest.excluded.tags=
   (cd "$ROOT/tests/e2e" && npm run regions)
 }
 

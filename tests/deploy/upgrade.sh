@@ -1,15 +1,8 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: rolling upgrades of a cluster under load, and services of two releases on one database.
 
-OLDER_RELEASES=(096f7c5 8a3009f f0606c88 f74a985a 3b18ff09 306e877b)
 # The whole hash, because git fetches no abbreviated one.
 PREVIOUS_RELEASE=46cede618971e8b35e3d22ae6802c363548b60bb
-# 0.4.0, whose failover mirrors an upgrade must convert.
-# shellcheck disable=SC2034 # the suite regions reads it
-STANDBY_RELEASE=f74a985aa2f29cc95541d071125600ef046396ac
-# 0.5.1, the last release without demotions.
-# shellcheck disable=SC2034 # the suite regions reads it
-MIXED_RELEASE=306e877bff4c935c9d7749d8188ba5e08214c4c6
 
 release_home() { printf '%s' "$CACHE/releases/${1:0:8}"; }
 release_server() { printf '%s' "$(release_home "$1")/data-plane/server/target/dist/nats-server"; }
@@ -41,7 +34,7 @@ build_release() {
   printf '%s\n' "$2" >"$home/.modules"
 }
 
-# The gate's case: only the nodes, and only from the previous release.
+# The gate's case: only the nodes.
 short_upgrade() {
   if ! is_built "$PREVIOUS_RELEASE" data-plane/server && ! has_commit "$PREVIOUS_RELEASE"; then
     left_out "upgrade needs a git clone, to build the last release"
@@ -53,14 +46,9 @@ short_upgrade() {
 }
 
 prove_upgrade() {
-  local release
   build_all
-  for release in "${OLDER_RELEASES[@]}"; do build_release "$release" data-plane/server; done
   build_release "$PREVIOUS_RELEASE" data-plane/server,account-service/service,control-plane,billing
-  for release in "${OLDER_RELEASES[@]}" "$PREVIOUS_RELEASE"; do
-    say "Rolling upgrade from $release …"
-    "$ROOT/penstock" chaos rolling --previous "$(release_server "$release")"
-  done
+  "$ROOT/penstock" chaos rolling --previous "$(release_server "$PREVIOUS_RELEASE")"
   mvn_run -Dquick -pl local-stack -Dtest=MixedReleasesTest -Dtest.excluded.tags= \
     -Dpenstock.previous="$(release_home "$PREVIOUS_RELEASE")" test
 }

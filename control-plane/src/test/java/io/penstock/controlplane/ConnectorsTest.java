@@ -131,10 +131,6 @@ class ConnectorsTest extends PlanTest {
                     assertThat(tenant.api().post(connectors(), body).text("invalid_parameters.0.field"))
                             .isEqualTo(field);
                 });
-        bean(TestingBroker.class).upgraded(tenant.account(), false);
-        assertThat(tenant.api().post(connectors(), kafkaIn("in")).text("detail"))
-                .contains("nodes are upgraded");
-        bean(TestingBroker.class).upgraded(tenant.account(), true);
         String path = create();
         bean(TestingBroker.class).publish(tenant.account(), "s.x", "keeps the stream restorable");
         succeeded(tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*"));

@@ -60,14 +60,6 @@ class DeadLettersTest extends ApiTest {
     }
 
     @Test
-    void anOlderNodeGetsTheChangeWithoutManagedFields() {
-        broker.upgraded(tenant.account(), false);
-        Answer made = setUp("a", Map.of());
-        assertThat(made.text("consumer.dead_letter_subject")).isEqualTo("dead.S.a");
-        assertThat(made.body().at("/consumer/managed_fields")).hasToString("[]");
-    }
-
-    @Test
     void settingUpMakesOneStreamAndCanBeRepeatedAfterAFailure() {
         assertThat(api.post(consumers + "/a/actions/set-up-dead-letters?dry_run=true", Map.of())
                         .text("consumer.max_deliver"))

@@ -9,8 +9,6 @@ import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.accountservice.sync.TestingRegion;
-import io.penstock.claims.KeyType;
-import io.penstock.claims.NKeyPair;
 import io.penstock.support.sql.Transaction;
 import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.test.common.QuarkusTestResource;
@@ -21,8 +19,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,31 +123,6 @@ class RegionsTest extends AccountTestBase {
         assertThat(west.request("$JS.API.META.STORE.RESTORE")).contains("\"cluster\":\"west\"");
         assertThat(audited("store.restore_requested")).contains("west", "n2", id, "COPY");
         assertThat(audited("cluster.recover_requested")).contains("applied");
-    }
-
-    @Test
-    void anOldNodeInAnyRegionClosesTenantKeysCalloutsAndPasswords() {
-        createAccount();
-        issueToService();
-        ok(register("own", key.publicKey(), false));
-        Map<String, Object> password = Wishes.issue(UUID.randomUUID().toString(), "app", null);
-        password.put("password", true);
-
-        west.identify("\"name\":\"old\"");
-
-        assertThat(Stream.of(
-                        register(
-                                "next",
-                                NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey(),
-                                false),
-                        putCallout(List.of()),
-                        api.post(groups + "apps/issue", password)))
-                .allSatisfy(refused -> assertThat(refused.text("code") + refused.text("detail"))
-                        .startsWith("nodes_outdated")
-                        .contains("region west"));
-        ok(register("own", key.publicKey(), false));
-        ok(issue("apps", "app"));
-        assertThat(west.request("$SYS.REQ.SERVER.PING.IDZ")).isEqualTo("{\"cluster\":\"west\",\"exact_match\":true}");
     }
 
     @Test

@@ -275,7 +275,7 @@ public class TestingAccountService implements AccountService {
         }
         issueCommands.put(command.issuanceId(), command);
         String key = command.publicKey() == null ? key("U", command.issuanceId()) : command.publicKey();
-        boolean password = command.password() != null;
+        boolean password = command.password();
         boolean device = command.tags().stream().anyMatch(tag -> tag.startsWith(UserClaims.MQTT_TAG_PREFIX));
         Instant now = Instant.now();
         return new Issued(

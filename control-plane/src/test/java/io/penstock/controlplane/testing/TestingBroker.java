@@ -11,6 +11,7 @@ import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.TestingAnswers;
+import io.penstock.controlplane.clients.broker.TestingScans;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
@@ -42,7 +43,6 @@ import java.util.function.Consumer;
 @ApplicationScoped
 public class TestingBroker implements Broker, Messaging {
     private static final String EPOCH = "2026-11-30T09:00:00.123456789Z";
-    private final Set<String> onOlderNodes = ConcurrentHashMap.newKeySet();
     private final ObjectMapper json = new ObjectMapper();
     private final Map<String, Map<String, Stream>> accounts = new ConcurrentHashMap<>();
 
@@ -102,6 +102,10 @@ public class TestingBroker implements Broker, Messaging {
 
     @Override
     public synchronized Reply request(String account, String subject, Map<String, String> headers, byte[] payload) {
+        if (headers.containsKey(TestingScans.HEADER)) {
+            return TestingScans.answer(
+                    headers.get(TestingScans.HEADER), payload, get -> request(account, subject, get));
+        }
         return Optional.ofNullable(prepared.get(account))
                 .flatMap(answers -> answers.take(subject, headers, payload))
                 .orElseGet(() -> subject.startsWith("$JS.")
@@ -160,9 +164,6 @@ public class TestingBroker implements Broker, Messaging {
         ObjectNode body = parse(payload);
         ObjectNode answer = json.createObjectNode();
         try {
-            if (onOlderNodes.contains(account) && body.at("/config/metadata").has("penstock.managed_fields")) {
-                throw new Refusal(400, 10012, "consumer metadata \"penstock.managed_fields\" is not known");
-            }
             answer(account, parts, body, answer);
             if (lateAnswers > 0 && subject.contains(".CREATE.")) {
                 lateAnswers--;
@@ -264,10 +265,8 @@ public class TestingBroker implements Broker, Messaging {
             }
             case "STREAM.INFO" -> answer.setAll(info(stream(account, parts[2])));
             case "STREAM.STATUS" ->
-                answer.put("producer_headers", !onOlderNodes.contains(account))
-                        .setAll(status(
-                                account,
-                                stream(account, parts[2]).config.path("name").asText()));
+                answer.setAll(status(
+                        account, stream(account, parts[2]).config.path("name").asText()));
             case "STREAM.SCHEMAS" -> answer.setAll(schemas(stream(account, parts[3]), parts[2], body));
             case "STREAM.MQTT_STATUS", "STREAM.MQTT_REMOVE" -> stream(account, parts[2]);
             case "STREAM.MQTT_SESSIONS" ->
@@ -578,15 +577,6 @@ public class TestingBroker implements Broker, Messaging {
             super(message);
             this.status = status;
             this.code = code;
-        }
-    }
-
-    /** Sets whether the account's streams accept producer headers, as they do at first. */
-    public void upgraded(String account, boolean upgraded) {
-        if (upgraded) {
-            onOlderNodes.remove(account);
-        } else {
-            onOlderNodes.add(account);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.penstock.chaos.fault.Leaders;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
-import io.penstock.chaos.workload.NewFeatures;
 import io.penstock.chaos.workload.Operations;
 import io.penstock.chaos.workload.ServiceWorkload;
 import java.io.IOException;
@@ -74,11 +73,6 @@ final class RollingCommand implements Callable<Integer> {
             }
             ServiceWorkload workload = new ServiceWorkload(cluster, violations);
             ChaosRun.prepare(place.server(), workload::prepare);
-            NewFeatures features = new NewFeatures(cluster, violations);
-            boolean gated = previous != null;
-            if (gated) {
-                features.findMissing();
-            }
             workload.start();
             try (Client watcher = cluster.connect("app")) {
                 ChaosRun.sleep(QUIET);
@@ -86,9 +80,7 @@ final class RollingCommand implements Callable<Integer> {
                     for (ChaosNode node : cluster.nodes()) {
                         node.install(place.server(), place.jetStream());
                         restart(cluster, node, watcher, workload, violations);
-                        if (gated && round == 1) {
-                            features.check(
-                                    node, node.number() == cluster.nodes().size());
+                        if (previous != null && round == 1) {
                             ChaosRun.sleep(Duration.ofSeconds(mixedSeconds));
                         }
                     }
@@ -99,9 +91,6 @@ final class RollingCommand implements Callable<Integer> {
             workload.stopWriting();
             workload.check();
             cluster.checkCrashes(List.of(Fault.SILENT_FOLLOWER), violations);
-            if (gated) {
-                System.out.println("new features were asked for after each upgraded node");
-            }
             violations.list().forEach(System.out::println);
             violations.misses().forEach(System.out::println);
             System.out.printf(

@@ -52,13 +52,13 @@ class FailoverLossTest extends TestingFailover {
     @Test
     void aMirrorThatCannotCatchUpSkipsPastTheOriginsEndOnce() {
         lagging("S", "");
-        assertThat(east.ok("STREAM.PROMOTE.M", "").at(SKIPPED).asText()).isEqualTo("2-1000002");
+        assertThat(east.ok("STREAM.PROMOTE.M", "").at(SKIPPED).asText()).isEqualTo("2-5000002");
         assertThat(description(east.api("STREAM.PROMOTE.M", ""))).isEmpty();
         east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'metadata':{'penstock.skipped_sequences':'1-9'}"));
         eastRegion.restart();
         settle();
-        assertThat(east.info("M").at(SKIPPED).asText()).isEqualTo("2-1000002");
-        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(1_000_003);
+        assertThat(east.info("M").at(SKIPPED).asText()).isEqualTo("2-5000002");
+        assertThat(east.json("s.a", "x").get("seq").asLong()).isEqualTo(5_000_003);
     }
 
     @ParameterizedTest

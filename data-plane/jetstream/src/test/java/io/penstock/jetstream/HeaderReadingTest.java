@@ -3,10 +3,7 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.state.BatchRecord;
-import io.penstock.jetstream.state.FastBatchRecord;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -118,29 +115,6 @@ class HeaderReadingTest {
                         .at("/message/subject")
                         .asText())
                 .isEqualTo("s.b");
-    }
-
-    @Test
-    void usualHeadersStayInRecordsThatTheFirstReleaseReads() {
-        byte[] headers = TestingSimNode.headers(
-                "Nats-Msg-Id", "Aufträge-1",
-                "Nats-Expected-Stream", "S",
-                "Nats-Expected-Last-Subject-Sequence", "12",
-                "Nats-TTL", "1h0m0s",
-                "Nats-Rollup", "sub",
-                "KV-Operation", "PURGE",
-                "Nats-Request-Info", "{\"acc\":\"B\"}");
-        assertThat(LegacyHeaders.agree(headers, 0, headers.length)).isTrue();
-        ByteWriter batch = BatchRecord.begin(1, "b", 1, 256);
-        BatchRecord.add(batch, "s.a", headers, new byte[0], 0, 0);
-        assertThat(RecordType.of(batch.array()[0])).isEqualTo(RecordType.PUBLISH_BATCH);
-    }
-
-    @Test
-    void aFastBatchKeepsItsRecordTypeWhateverItsHeaders() {
-        ByteWriter batch = FastBatchRecord.begin(1, false, 1, 256);
-        BatchRecord.add(batch, "s.a", TestingSimNode.headers("Nats-Expected-Last-Sequence", "x"), new byte[0], 0, 0);
-        assertThat(RecordType.of(batch.array()[0])).isEqualTo(RecordType.PUBLISH_FAST);
     }
 
     @ParameterizedTest

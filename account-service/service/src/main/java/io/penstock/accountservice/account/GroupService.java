@@ -63,13 +63,6 @@ public class GroupService {
         this.keysInUse = keysInUse;
     }
 
-    /** Whether {@link #put} would register a tenant-held key. */
-    public boolean addsTenantKey(String accountId, String groupId, GroupSpec spec) {
-        check(groupId, spec);
-        return spec.publicKey() != null
-                && Transaction.call(() -> groups.ofAccount(accountId, groupId).isEmpty());
-    }
-
     /** Creates or changes a group. True when the account's claims have to change. */
     public boolean put(Statement statement, String accountId, String groupId, GroupSpec spec) {
         check(groupId, spec);

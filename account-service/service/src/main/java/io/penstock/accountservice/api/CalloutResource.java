@@ -3,7 +3,6 @@ package io.penstock.accountservice.api;
 import io.penstock.accountservice.account.CalloutService;
 import io.penstock.accountservice.account.CalloutSpec;
 import io.penstock.accountservice.sync.SyncQueue;
-import io.penstock.accountservice.sync.TenantKeyGate;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.DELETE;
@@ -18,15 +17,12 @@ import jakarta.ws.rs.core.Response;
 @RunOnVirtualThread
 public class CalloutResource {
     private final CalloutService callouts;
-    private final TenantKeyGate gate;
     private final Views views;
     private final SyncQueue queue;
     private final CurrentStatement statement;
 
-    CalloutResource(
-            CalloutService callouts, TenantKeyGate gate, Views views, SyncQueue queue, CurrentStatement statement) {
+    CalloutResource(CalloutService callouts, Views views, SyncQueue queue, CurrentStatement statement) {
         this.callouts = callouts;
-        this.gate = gate;
         this.views = views;
         this.queue = queue;
         this.statement = statement;
@@ -39,9 +35,6 @@ public class CalloutResource {
 
     @PUT
     public CalloutService.View put(@PathParam("accountId") String accountId, CalloutSpec spec) {
-        if (!callouts.isEnabled(accountId)) {
-            gate.requireOpen();
-        }
         if (callouts.put(statement.get(), accountId, spec)) {
             queue.requestAndWait(accountId);
         }

@@ -7,9 +7,7 @@ import io.penstock.accountservice.issue.IssueRequest;
 import io.penstock.accountservice.issue.IssueService;
 import io.penstock.accountservice.issue.Issued;
 import io.penstock.accountservice.sync.DeviceSync;
-import io.penstock.accountservice.sync.PasswordGate;
 import io.penstock.accountservice.sync.SyncQueue;
-import io.penstock.accountservice.sync.TenantKeyGate;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -31,8 +29,6 @@ public class GroupResource {
     private final SyncQueue queue;
     private final DeviceSync devices;
     private final CurrentStatement statement;
-    private final TenantKeyGate gate;
-    private final PasswordGate passwordGate;
     private final CalloutService callouts;
 
     GroupResource(
@@ -42,8 +38,6 @@ public class GroupResource {
             SyncQueue queue,
             DeviceSync devices,
             CurrentStatement statement,
-            TenantKeyGate gate,
-            PasswordGate passwordGate,
             CalloutService callouts) {
         this.groups = groups;
         this.issuing = issuing;
@@ -51,17 +45,12 @@ public class GroupResource {
         this.queue = queue;
         this.devices = devices;
         this.statement = statement;
-        this.gate = gate;
-        this.passwordGate = passwordGate;
         this.callouts = callouts;
     }
 
     @PUT
     public Response put(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, GroupSpec spec) {
-        if (groups.addsTenantKey(accountId, groupId, spec)) {
-            gate.requireOpen();
-        }
         if (groups.put(statement.get(), accountId, groupId, spec)) {
             queue.requestAndWait(accountId);
         }
@@ -100,9 +89,6 @@ public class GroupResource {
     @Path("/issue")
     public Response issue(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, IssueRequest request) {
-        if (request != null && request.password()) {
-            passwordGate.requireOpen();
-        }
         Issued issued = issuing.issue(statement.get(), accountId, groupId, request);
         if (callouts.isEnabled(accountId)) {
             queue.requestAndWait(accountId);

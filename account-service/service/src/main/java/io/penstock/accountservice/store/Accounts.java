@@ -115,9 +115,4 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
                         + " and revision = signed_revision and state in ('ACTIVE', 'SUSPENDED') returning account_id",
                 Sql.TEXT);
     }
-
-    /** Whether any account has ever had a tenant-held key or a callout. */
-    public boolean anyHadIdentities() {
-        return find("identitiesRevision is not null").firstResultOptional().isPresent();
-    }
 }

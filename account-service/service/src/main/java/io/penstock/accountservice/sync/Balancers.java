@@ -81,9 +81,7 @@ public class Balancers {
         ObjectNode answer;
         try {
             byte[] body = region.askBalancer(action.toUpperCase(Locale.ROOT), node, TIMEOUT)
-                    .orElseThrow(
-                            () -> unavailable(
-                                    "No metadata leader answers. A single node, or one of an earlier release, has no balancer."));
+                    .orElseThrow(() -> unavailable("No metadata leader answers. A single node has no balancer."));
             answer = json.readValue(body, ObjectNode.class);
         } catch (NoConnectionException e) {
             throw unavailable("No node of this region can be reached.");

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What one node can hold, what its replicas reserve by {@code max_bytes}, and what they use.
  *
- * @param storageByPlan null if the node has seen no account on a free plan or runs an older release; so is {@code memoryByPlan}
+ * @param storageByPlan null if the node has seen no account on a free plan; so is {@code memoryByPlan}
  */
 public record NodeCapacity(
         String name,

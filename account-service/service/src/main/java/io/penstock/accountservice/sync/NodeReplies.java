@@ -14,12 +14,6 @@ import java.util.Set;
 
 /** Reads what nodes answer on the claims subjects. */
 final class NodeReplies {
-    /** The cluster version of 0.4.0, the first release that confines tenant-signed users. */
-    private static final int CONFINING_VERSION = 10;
-
-    /** The cluster version of release 0.5.0. */
-    private static final int PASSWORD_VERSION = 11;
-
     private final ObjectMapper json;
 
     NodeReplies(ObjectMapper json) {
@@ -43,36 +37,6 @@ final class NodeReplies {
     String nodeId(byte[] body) {
         JsonNode id = parse(body).path("id");
         return id.isTextual() ? id.asText() : null;
-    }
-
-    /**
-     * Whether identity replies show that all nodes confine the users of tenant-held keys; empty if that is unknown. The
-     * cluster version speaks for members that are down. It is 0 until a leader has recorded one.
-     */
-    Optional<Boolean> supportTenantKeys(List<byte[]> bodies, int expected) {
-        List<JsonNode> nodes = bodies.stream().map(this::parse).toList();
-        int version = nodes.stream()
-                .filter(node -> node.has("cluster_version"))
-                .mapToInt(node -> node.get("cluster_version").asInt())
-                .max()
-                .orElse(CONFINING_VERSION);
-        if ((version > 0 && version < CONFINING_VERSION)
-                || !nodes.stream()
-                        .allMatch(node -> node.path("confines_tenants").asBoolean())) {
-            return Optional.of(false);
-        }
-        return version == 0 || nodes.size() < expected ? Optional.empty() : Optional.of(true);
-    }
-
-    /** Whether identity replies show a node, running or down, that does not take issued passwords. */
-    boolean refusePasswords(List<byte[]> bodies) {
-        List<JsonNode> nodes = bodies.stream().map(this::parse).toList();
-        int version = nodes.stream()
-                .mapToInt(node -> node.path("cluster_version").asInt())
-                .max()
-                .orElse(0);
-        return (version > 0 && version < PASSWORD_VERSION)
-                || !nodes.stream().allMatch(node -> node.path("takes_passwords").asBoolean());
     }
 
     /** The figures in a {@code STATSZ} reply. A node without JetStream has zeros. */

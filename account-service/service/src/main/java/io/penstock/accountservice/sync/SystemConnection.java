@@ -166,36 +166,6 @@ public final class SystemConnection implements NodeClaims {
         nodes = Set.copyOf(found);
     }
 
-    /** Whether all nodes confine the users of tenant-held keys; empty if that is unknown, because some do not answer. */
-    Optional<Boolean> supportsTenantKeys() {
-        if (!isConnected()) {
-            return Optional.empty();
-        }
-        int known = nodes.size();
-        refreshNodes();
-        int expected = Math.max(known, nodes.size());
-        List<byte[]> answers = gather(
-                open(),
-                "$SYS.REQ.SERVER.PING.IDZ",
-                ownNodes,
-                _ -> true,
-                expected,
-                config.sync().pushTimeout());
-        return replies.supportTenantKeys(answers, expected);
-    }
-
-    /** Whether a node is known to be too old for issued passwords. */
-    boolean refusesPasswords() {
-        return isConnected()
-                && replies.refusePasswords(gather(
-                        open(),
-                        "$SYS.REQ.SERVER.PING.IDZ",
-                        ownNodes,
-                        _ -> true,
-                        Math.max(1, nodes.size()),
-                        PING_LIMIT));
-    }
-
     /** The figures of the nodes that answer, sorted by name. */
     public List<NodeCapacity> capacities() {
         return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, _ -> true, Integer.MAX_VALUE, PING_LIMIT)
@@ -278,7 +248,7 @@ public final class SystemConnection implements NodeClaims {
                 .toList();
     }
 
-    /** Each node's digest of its account JWTs; empty unless all answer, which nodes of earlier releases do not. */
+    /** Each node's digest of its account JWTs; empty unless all answer. */
     Optional<List<ClaimsDigest>> digests() {
         int expected = Math.max(1, nodes.size());
         List<ClaimsDigest> digests =
@@ -298,7 +268,7 @@ public final class SystemConnection implements NodeClaims {
     /**
      * The accounts that had traffic, or gained or lost a connection.
      *
-     * @param complete whether every node answered, which those of earlier releases do not
+     * @param complete whether every node answered
      */
     public record Activity(Set<String> publicKeys, boolean complete) {}
 

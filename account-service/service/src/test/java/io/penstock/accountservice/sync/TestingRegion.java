@@ -41,7 +41,7 @@ public final class TestingRegion implements AutoCloseable {
 
     public TestingRegion(String name) throws IOException {
         this.name = name;
-        identify("\"confines_tenants\":true,\"takes_passwords\":true");
+        answer("$SYS.REQ.SERVER.PING.IDZ", "{\"id\":\"" + name + "1\"}");
         Thread.ofVirtual().start(this::serve);
     }
 
@@ -64,11 +64,6 @@ public final class TestingRegion implements AutoCloseable {
 
     public void answer(String subject, String... bodies) {
         script.put(subject, List.of(bodies));
-    }
-
-    /** Sets the fields that the node names beside its id. */
-    public void identify(String fields) {
-        answer("$SYS.REQ.SERVER.PING.IDZ", "{\"id\":\"" + name + "1\"," + fields + "}");
     }
 
     public void refuse(String accountKey, boolean refuse) {

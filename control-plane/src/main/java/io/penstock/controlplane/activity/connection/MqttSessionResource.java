@@ -136,13 +136,7 @@ public class MqttSessionResource {
             request.put("after", window.after());
         }
         JsonNode page = new MqttStorage(jetStream, account).askQueue("MQTT_SESSIONS", request);
-        // A node of release 0.3.0 ignores both filters.
-        List<JsonNode> sessions = page.path("sessions")
-                .valueStream()
-                .filter(one ->
-                        one.path("client_id").asText().toLowerCase(Locale.ROOT).contains(text))
-                .filter(one -> users.isEmpty() || one.has("user_key"))
-                .toList();
+        List<JsonNode> sessions = page.path("sessions").valueStream().toList();
         UserKeys.Owners owners = owners(account, sessions);
         return paging.page(
                 window,

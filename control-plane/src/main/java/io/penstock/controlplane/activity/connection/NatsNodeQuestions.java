@@ -55,9 +55,7 @@ public class NatsNodeQuestions implements NodeQuestions {
                     break;
                 }
                 if (answer.isStatusMessage()) {
-                    throw ProblemException.of(
-                            ErrorCode.UNAVAILABLE,
-                            "The node is busy, or is of an earlier release that cannot report connections.");
+                    throw ProblemException.of(ErrorCode.UNAVAILABLE, "The node is busy.");
                 }
                 roll.add(json.readTree(answer.getData()));
             }

@@ -72,10 +72,8 @@ public interface AccountService {
             long ttlSeconds,
             String channel,
             String issuedBy,
-            Boolean password) {
+            boolean password) {
         public IssueCommand {
-            // An account-service of 0.4.0 refuses the field, and null is not sent.
-            password = Boolean.TRUE.equals(password) ? password : null;
             rateLimits = nullIfUnlimited(rateLimits);
         }
     }

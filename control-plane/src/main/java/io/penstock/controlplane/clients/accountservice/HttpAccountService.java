@@ -310,7 +310,6 @@ public class HttpAccountService implements AccountService {
                 case "version_mismatch" -> ErrorCode.OPERATION_IN_PROGRESS;
                 case "rate_limited" -> ErrorCode.RATE_LIMITED;
                 case "key_in_use",
-                        "nodes_outdated",
                         GROUP_REMOVED,
                         "tenant_held_key",
                         "auth_callout_enabled",

@@ -81,13 +81,6 @@ public final class ManagedFields {
         return out;
     }
 
-    /** Whether the broker refused the key, as it does for consumers until all nodes know it. */
-    public static boolean isRefused(ProblemException problem) {
-        String said = String.valueOf(problem.params().get("description"));
-        return said.contains(MANAGED_FIELDS_KEY + "\" is not known")
-                || said.contains(MANAGED_FIELDS_KEY + " can be used once");
-    }
-
     /** A copy of the broker's configuration with the list as a field. */
     ObjectNode asField(JsonNode config) {
         return listInto(without(config), config);

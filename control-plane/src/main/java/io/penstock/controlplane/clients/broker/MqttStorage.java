@@ -60,7 +60,7 @@ public final class MqttStorage {
         return counts;
     }
 
-    /** A missing node without a queue. That is checked first, because older nodes do not answer these requests. */
+    /** A missing node without a queue. */
     public JsonNode askQueue(String verb, JsonNode request) {
         return info(MqttStreams.QUEUE)
                 .map(_ -> jetStream.call(account, "STREAM." + verb + "." + MqttStreams.QUEUE, request))

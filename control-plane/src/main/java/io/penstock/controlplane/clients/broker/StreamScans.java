@@ -1,6 +1,5 @@
 package io.penstock.controlplane.clients.broker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -19,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads ranges of a stream without a consumer. The request is a {@code STREAM.MSG.GET} with the header {@code Penstock-Scan}. A node of
- * the previous release ignores the header, and is then asked for each message. Thread-safe.
+ * Reads ranges of a stream without a consumer. The request is a {@code STREAM.MSG.GET} with the header {@code Penstock-Scan}.
+ * Thread-safe.
  */
 @ApplicationScoped
 public class StreamScans {
@@ -29,10 +28,6 @@ public class StreamScans {
 
     /** The first byte of a scan's reply; the broker's {@code MessageScan} describes the rest. */
     private static final byte FORMAT = 1;
-
-    private static final int NO_MESSAGE = 10037;
-    private static final int MAX_SINGLE_GETS = 200;
-    private static final int MAX_SINGLE_BYTES = 512 << 10;
 
     private final Broker broker;
     private final JetStream jetStream;
@@ -95,8 +90,7 @@ public class StreamScans {
         if (reply.length > 0 && reply[0] == FORMAT) {
             return decode(ByteBuffer.wrap(reply, 1, reply.length - 1).order(ByteOrder.LITTLE_ENDIAN));
         }
-        throwRefusal(reply);
-        return readSingly(query, from, to, limit, count);
+        throw refusal(reply);
     }
 
     private static ObjectNode get(Query query, long from) {
@@ -123,50 +117,11 @@ public class StreamScans {
         return bytes;
     }
 
-    private void throwRefusal(byte[] reply) {
-        JsonNode error;
+    private ProblemException refusal(byte[] reply) {
         try {
-            error = json.readTree(reply).path("error");
+            return BrokerErrors.problem(json.readTree(reply).path("error"));
         } catch (IOException malformed) {
-            throw ProblemException.of(ErrorCode.BROKER_ERROR, "The broker's answer cannot be read.");
+            return ProblemException.of(ErrorCode.BROKER_ERROR, "The broker's answer cannot be read.");
         }
-        if (error.isObject() && error.path("err_code").asInt() != NO_MESSAGE) {
-            throw BrokerErrors.problem(error);
-        }
-    }
-
-    /** Gaps cannot be told from other subjects here, so every sequence counts as examined. */
-    private Batch readSingly(Query query, long from, long to, int limit, boolean count) {
-        List<RawMessage> messages = new ArrayList<>();
-        long next = from;
-        long counted = 0;
-        long bytes = 0;
-        for (int gets = 0; gets < MAX_SINGLE_GETS && bytes < MAX_SINGLE_BYTES; gets++) {
-            if (next > to || (messages.size() >= limit && !count)) {
-                break;
-            }
-            Optional<RawMessage> found = jetStream
-                    .message(query.account(), query.stream(), get(query, next))
-                    .map(RawMessage::of)
-                    .filter(message -> message.seq() <= to);
-            next = found.map(RawMessage::seq).orElse(to) + 1;
-            if (found.isEmpty() || (query.lastPerSubject() && !isLast(query, found.get()))) {
-                continue;
-            }
-            bytes += found.get().payload().length;
-            if (messages.size() < limit) {
-                messages.add(found.get());
-            } else {
-                counted++;
-            }
-        }
-        return new Batch(messages, next, next - from, counted);
-    }
-
-    private boolean isLast(Query query, RawMessage message) {
-        return jetStream
-                .lastMessage(query.account(), query.stream(), message.subject())
-                .filter(last -> last.path("seq").asLong() == message.seq())
-                .isPresent();
     }
 }

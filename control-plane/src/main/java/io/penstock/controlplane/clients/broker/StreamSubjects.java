@@ -4,29 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.protocol.Subjects;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.nio.charset.StandardCharsets;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Reads a stream's subjects page by page, in byte order. A broker of the previous release does not answer {@code STREAM.SUBJECTS}; its
- * streams are listed whole through {@code STREAM.INFO} if they are small enough. Thread-safe.
+ * Reads a stream's subjects page by page, in byte order. Thread-safe.
  */
 @ApplicationScoped
 public class StreamSubjects {
@@ -38,25 +26,13 @@ public class StreamSubjects {
 
     static final int MAX_PAGES_SUMMED = 500;
 
-    /** The most subjects of a stream that is listed whole. The broker serves no other account while it sorts them. */
-    static final int MAX_LISTED_WHOLE = 100_000;
-
-    /** How long a stream is listed whole before its broker is asked for pages again. */
-    static final Duration ASK_AGAIN_AFTER = Duration.ofMinutes(1);
-
-    private static final int INVALID_JSON = 10025;
     private static final int LARGEST_PAGE = 10_000;
     private static final int SMALLEST_LATER_PAGE = 200;
-    private static final Comparator<String> BYTE_ORDER =
-            Comparator.comparing(text -> text.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
     private final JetStream jetStream;
-    private final Clock clock;
-    private final Map<StreamId, Instant> listedWholeUntil = new ConcurrentHashMap<>();
 
-    StreamSubjects(JetStream jetStream, Clock clock) {
+    StreamSubjects(JetStream jetStream) {
         this.jetStream = jetStream;
-        this.clock = clock;
     }
 
     /**
@@ -74,15 +50,6 @@ public class StreamSubjects {
         public Query(String account, String stream, String filter) {
             this(account, stream, filter, "", "");
         }
-
-        /** For what an older broker lists without knowing the prefix or the text. */
-        private boolean takes(Subject subject) {
-            return subject.name().startsWith(prefix)
-                    && subject.name()
-                            .substring(prefix.length())
-                            .toLowerCase(Locale.ROOT)
-                            .contains(contains.toLowerCase(Locale.ROOT));
-        }
     }
 
     /** A subject and the number of messages that it has. */
@@ -90,8 +57,6 @@ public class StreamSubjects {
 
     /** {@code next} is the broker's cursor, usually a subject, or null at the end. A page can be short and still have one. */
     public record Page<T>(List<T> rows, String next) {}
-
-    private record StreamId(String account, String stream) {}
 
     /**
      * Up to {@code size} rows from the subjects behind the cursor {@code after}, which is null at the start.
@@ -155,25 +120,6 @@ public class StreamSubjects {
         if (!Subjects.isValidPattern(Subjects.fromUtf8(query.filter()))) {
             return new Page<>(List.of(), null);
         }
-        StreamId id = new StreamId(query.account(), query.stream());
-        if (clock.instant().isBefore(listedWholeUntil.getOrDefault(id, Instant.MIN))) {
-            return readWhole(query, after);
-        }
-        try {
-            return readPage(query, after, limit);
-        } catch (ProblemException failed) {
-            if (failed.code() != ErrorCode.BROKER_TIMEOUT) {
-                throw failed;
-            }
-        }
-        Page<Subject> whole = readWhole(query, after);
-        Instant now = clock.instant();
-        listedWholeUntil.values().removeIf(now::isAfter);
-        listedWholeUntil.put(id, now.plus(ASK_AGAIN_AFTER));
-        return whole;
-    }
-
-    private Page<Subject> readPage(Query query, String after, int limit) {
         ObjectNode request = JsonNodeFactory.instance
                 .objectNode()
                 .put("filter", query.filter())
@@ -184,51 +130,15 @@ public class StreamSubjects {
         if (!query.prefix().isEmpty()) {
             request.put("prefix", query.prefix());
         }
-        JsonNode answer = query.contains().isEmpty() ? ask(query, request) : search(query, request);
+        if (!query.contains().isEmpty()) {
+            request.put("contains", query.contains());
+        }
+        JsonNode answer = jetStream.call(query.account(), "STREAM.SUBJECTS." + query.stream(), request);
         List<Subject> subjects = answer.path("subjects")
                 .valueStream()
                 .map(entry -> new Subject(
                         entry.path("subject").asText(), entry.path("messages").asLong()))
-                .filter(query::takes)
                 .toList();
         return new Page<>(subjects, answer.path("next").textValue());
-    }
-
-    private JsonNode search(Query query, ObjectNode request) {
-        try {
-            return ask(query, request.deepCopy().put("contains", query.contains()));
-        } catch (ProblemException refused) {
-            // A broker of the previous release does not know the field.
-            if (!Integer.valueOf(INVALID_JSON).equals(refused.params().get("err_code"))) {
-                throw refused;
-            }
-            return ask(query, request.put("limit", LARGEST_PAGE));
-        }
-    }
-
-    private JsonNode ask(Query query, ObjectNode request) {
-        return jetStream.call(query.account(), "STREAM.SUBJECTS." + query.stream(), request);
-    }
-
-    private Page<Subject> readWhole(Query query, String after) {
-        long count = jetStream.stream(query.account(), query.stream()).numSubjects();
-        if (count > MAX_LISTED_WHOLE) {
-            throw ProblemException.of(
-                    ErrorCode.UNAVAILABLE,
-                    "The broker did not answer the request for a page of subjects: it is overloaded or not yet upgraded. The stream has "
-                            + count + " subjects, and at most " + MAX_LISTED_WHOLE
-                            + " can be listed without pages. Try again later.");
-        }
-        ObjectNode request = JsonNodeFactory.instance.objectNode().put("subjects_filter", query.filter());
-        List<Subject> subjects = jetStream.stream(query.account(), query.stream(), request)
-                .state()
-                .path("subjects")
-                .propertyStream()
-                .filter(entry -> after == null || BYTE_ORDER.compare(entry.getKey(), after) > 0)
-                .map(entry -> new Subject(entry.getKey(), entry.getValue().asLong()))
-                .filter(query::takes)
-                .sorted(Comparator.comparing(Subject::name, BYTE_ORDER))
-                .toList();
-        return new Page<>(subjects, null);
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.ConnectorNames;
-import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -14,7 +13,6 @@ import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.LiveStreams;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamNames;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -72,15 +70,6 @@ class ConnectorStreams {
                             + "; add that subject to it, or choose another prefix");
         } else {
             checkOutbound(stream, definition, knownFilters);
-        }
-        if (definition.type() == ConnectorType.KAFKA_IN
-                && !jetStream
-                        .ensure(account, "STREAM.STATUS." + stream.name(), null)
-                        .path("producer_headers")
-                        .asBoolean()) {
-            throw ProblemException.of(
-                    ErrorCode.STATE_CONFLICT,
-                    "A connector from Kafka is available once all broker nodes are upgraded.");
         }
         if (deadLetters != null) {
             Fields.check(

@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Changes of consumers and what they would do. */
 @ApplicationScoped
@@ -256,23 +255,8 @@ public class Consumers {
     /** The configuration that the broker would store, or its refusal. */
     private ObjectNode check(String account, String stream, ObjectNode config, String action) {
         String api = "CONSUMER." + stream + "." + config.path("name").asText();
-        return send(
-                        config,
-                        sent -> RefusedSettings.ofConsumer(
-                                () -> jetStream.check(account, api, request(stream, sent, action))))
+        return RefusedSettings.ofConsumer(() -> jetStream.check(account, api, request(stream, config, action)))
                 .deepCopy();
-    }
-
-    /** During an upgrade the broker refuses managed fields. The change is then made without them. */
-    private static JsonNode send(ObjectNode config, Function<ObjectNode, JsonNode> call) {
-        try {
-            return call.apply(config);
-        } catch (ProblemException refused) {
-            if (!ManagedFields.isRefused(refused)) {
-                throw refused;
-            }
-            return call.apply(ManagedFields.without(config));
-        }
     }
 
     private static ObjectNode request(String stream, ObjectNode config, String action) {
@@ -291,10 +275,8 @@ public class Consumers {
                 "consumer." + action + "d",
                 path(account, stream, name),
                 details,
-                () -> send(
-                        config,
-                        sent -> RefusedSettings.ofConsumer(
-                                () -> jetStream.ensure(account, api, request(stream, sent, action))))));
+                () -> RefusedSettings.ofConsumer(
+                        () -> jetStream.ensure(account, api, request(stream, config, action)))));
     }
 
     private void requireFree(String account, String stream, String name, Optional<Instant> earlier) {

@@ -137,16 +137,7 @@ class Promotions {
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */
     Origin tryPromote(Found mirror, PromotionRequest form) {
         Origin origin = takesBack(mirror.info()) ? null : origin(mirror);
-        try {
-            var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(form));
-        } catch (ProblemException refused) {
-            if (refused.code() != ErrorCode.BROKER_TIMEOUT) {
-                throw refused;
-            }
-            throw ProblemException.of(
-                    ErrorCode.BROKER_TIMEOUT,
-                    "The broker did not answer the dry run. Nodes of an older release cannot check a promotion, but can make it.");
-        }
+        var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(form));
         return origin;
     }
 

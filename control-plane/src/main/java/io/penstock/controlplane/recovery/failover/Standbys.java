@@ -21,7 +21,6 @@ import java.util.UUID;
 /** Turns a superseded stream into the standby of its successor: in place if the broker can, and else by a new copy. */
 @ApplicationScoped
 class Standbys {
-    private static final int NOT_UPGRADED = 19008;
     private static final int TOO_MANY_STREAMS = 10027;
     private static final Set<Integer> NO_SPACE = Set.of(10002, 10028, 10047);
     /** The live stream has a consumer of that name, or is a work queue whose other consumer takes those jobs. */
@@ -55,8 +54,7 @@ class Standbys {
             jetStream.call(account, api, null);
             return true;
         } catch (ProblemException refused) {
-            if (refused.params().get("err_code") instanceof Integer code
-                    && (code == NOT_UPGRADED || refused.code() != ErrorCode.UNAVAILABLE)) {
+            if (refused.params().get("err_code") instanceof Integer && refused.code() != ErrorCode.UNAVAILABLE) {
                 return false;
             }
             throw refused;

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -44,7 +43,6 @@ public class MessageImportResource {
     private final AccountViews accounts;
     private final StreamAccess streams;
     private final Messaging messaging;
-    private final JetStream jetStream;
     private final Commands commands;
     private final Slots slots;
     private final RoutingContext routing;
@@ -54,7 +52,6 @@ public class MessageImportResource {
             AccountViews accounts,
             StreamAccess streams,
             Messaging messaging,
-            JetStream jetStream,
             Commands commands,
             Slots slots,
             RoutingContext routing) {
@@ -62,7 +59,6 @@ public class MessageImportResource {
         this.accounts = accounts;
         this.streams = streams;
         this.messaging = messaging;
-        this.jetStream = jetStream;
         this.commands = commands;
         this.slots = slots;
         this.routing = routing;
@@ -105,7 +101,7 @@ public class MessageImportResource {
                 account,
                 (_, row) -> new MessageImport(
                         found, accounts.mappings(row), accounts.limits(row).payloadBytes(), prefix));
-        long maxPipelinedBytes = knowsProducers(found) ? fitting.safeMessageBytes() : 0;
+        long maxPipelinedBytes = fitting.safeMessageBytes();
         return slots.inTurn(Slots.Kind.IMPORT, access.require(account).orgId(), Transfer.of(routing), () -> {
             MessageDigest digest = sha256();
             digest.update((first + " " + prefix).getBytes(StandardCharsets.UTF_8));
@@ -139,13 +135,6 @@ public class MessageImportResource {
                     .once(digest.digest())
                     .ok();
         });
-    }
-
-    private boolean knowsProducers(StreamAccess.Found stream) {
-        return jetStream
-                .ensure(stream.account(), "STREAM.STATUS." + stream.name(), null)
-                .path("producer_headers")
-                .asBoolean();
     }
 
     private MessageImportResult publish(

@@ -8,9 +8,6 @@ import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -65,21 +62,9 @@ public class OwnerMoves {
         byte[] body = JsonObject.of("from", former, "to", present).toBuffer().getBytes();
         Billing.Answer answer =
                 billing.call(Billing.Call.of(why, "POST", "/owner-moves").withBody(body));
-        // Billing of the previous release lacks the route, and holds nothing against a mailbox.
-        if (!answer.ok() && !lacksRoute(answer)) {
+        if (!answer.ok()) {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "The address cannot be changed while billing is away.")
                     .header("Retry-After", "5");
-        }
-    }
-
-    /** Whether billing itself answers 404, and not a proxy before it. */
-    private static boolean lacksRoute(Billing.Answer answer) {
-        try {
-            return answer.status() == 404
-                    && Json.decodeValue(Buffer.buffer(answer.body())) instanceof JsonObject problem
-                    && ErrorCode.NOT_FOUND.code().equals(problem.getValue("code"));
-        } catch (DecodeException notJson) {
-            return false;
         }
     }
 

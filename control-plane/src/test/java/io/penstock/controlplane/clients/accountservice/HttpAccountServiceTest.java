@@ -140,7 +140,7 @@ class HttpAccountServiceTest {
     @CsvSource(delimiter = '|', textBlock = """
             422 | {"code":"validation_failed","detail":"too long"} | VALIDATION_FAILED     | too long
             409 | {"code":"version_mismatch"}                      | OPERATION_IN_PROGRESS | (account-service: version_mismatch).
-            409 | {"code":"nodes_outdated","detail":"node-b"}      | STATE_CONFLICT        | node-b
+            409 | {"code":"key_in_use","detail":"node-b"}          | STATE_CONFLICT        | node-b
             409 | {"code":"secret_already_delivered"}              | SECRET_ALREADY_DELIVERED | delivered).
             409 | {"code":"account_suspended"}                     | ACCOUNT_SUSPENDED     | (account-service: account_suspended).
             429 | {"code":"rate_limited"}                          | RATE_LIMITED          | (account-service: rate_limited).

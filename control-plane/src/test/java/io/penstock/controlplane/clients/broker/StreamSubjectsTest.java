@@ -14,29 +14,22 @@ import io.penstock.controlplane.clients.broker.StreamSubjects.Subject;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StreamSubjectsTest {
     private static final Query ALL = new Query("a", "S", ">");
 
     private final List<String> requests = new ArrayList<>();
     private List<String> stored = List.of();
-    private boolean previousRelease;
     private int scannedPerPage = Integer.MAX_VALUE;
     private int subjectsSent;
-    private Instant now = Instant.EPOCH;
-    private final StreamSubjects subjects = new StreamSubjects(
-            new JetStream(new TestingPagingBroker()), ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
+    private boolean busy;
+    private final StreamSubjects subjects = new StreamSubjects(new JetStream(new TestingPagingBroker()));
 
     @Test
     void pageOfALargeStreamCostsOneSmallRequest() {
@@ -50,10 +43,8 @@ class StreamSubjectsTest {
         assertThat(subjectsSent).isEqualTo(11);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void pagesGiveEverySubjectOnceInByteOrder(boolean previous) {
-        previousRelease = previous;
+    @Test
+    void pagesGiveEverySubjectOnceInByteOrder() {
         scannedPerPage = 1;
         stored = List.of("a", "b", "\uFB00", "\uD83D\uDE00");
 
@@ -93,28 +84,11 @@ class StreamSubjectsTest {
     }
 
     @Test
-    void previousReleaseIsAskedForPagesOnceAMinuteForEachStream() {
-        store(3);
-        previousRelease = true;
-        list(ALL, null, 1);
-        list(ALL, null, 1);
-        assertThat(requests).containsOnlyOnce("SUBJECTS");
+    void aBusyBrokerGetsNoFurtherRequest() {
+        busy = true;
 
-        previousRelease = false;
-        requests.clear();
-        list(new Query("another", "S", ">"), null, 1);
-        now = now.plus(StreamSubjects.ASK_AGAIN_AFTER);
-        list(ALL, null, 1);
-        assertThat(requests).containsExactly("SUBJECTS", "SUBJECTS");
-    }
-
-    @Test
-    void previousReleaseIsNotAskedToListALargeStream() {
-        store(StreamSubjects.MAX_LISTED_WHOLE + 1);
-        previousRelease = true;
-
-        assertThatThrownBy(() -> list(ALL, null, 1)).hasMessageContaining("not yet upgraded");
-        assertThat(subjectsSent).isZero();
+        assertThatThrownBy(() -> list(ALL, null, 1)).hasMessageContaining("no answer");
+        assertThat(requests).containsExactly("SUBJECTS");
     }
 
     private Page<String> list(Query query, String after, int size) {
@@ -135,22 +109,11 @@ class StreamSubjectsTest {
         public synchronized Reply request(String account, String subject, byte[] payload) {
             String request = subject.split("\\.", -1)[3];
             requests.add(request);
-            if (request.equals("SUBJECTS") && previousRelease) {
+            if (busy) {
                 throw ProblemException.of(ErrorCode.BROKER_TIMEOUT, "no answer");
             }
-            JsonNode answer = request.equals("INFO") ? info(parse(payload)) : page(parse(payload));
+            JsonNode answer = page(parse(payload));
             return new Reply(Map.of(), answer.toString().getBytes(UTF_8));
-        }
-
-        private JsonNode info(JsonNode request) {
-            ObjectNode answer = JsonNodeFactory.instance.objectNode();
-            ObjectNode state = answer.putObject("state").put("num_subjects", stored.size());
-            if (request.has("subjects_filter")) {
-                stored.reversed()
-                        .forEach(name -> state.withObjectProperty("subjects").put(name, 2));
-                subjectsSent += stored.size();
-            }
-            return answer;
         }
 
         private JsonNode page(JsonNode request) {

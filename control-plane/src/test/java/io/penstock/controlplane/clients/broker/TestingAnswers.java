@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.testing.SampleOf;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +105,7 @@ public final class TestingAnswers implements Broker {
     }
 
     public StreamSubjects streamSubjects() {
-        return new StreamSubjects(jetStream(), Clock.systemUTC());
+        return new StreamSubjects(jetStream());
     }
 
     public StreamScans scans() {
@@ -139,6 +138,10 @@ public final class TestingAnswers implements Broker {
 
     @Override
     public Reply request(String accountId, String subject, Map<String, String> headers, byte[] payload) {
+        if (headers.containsKey(TestingScans.HEADER)) {
+            return TestingScans.answer(
+                    headers.get(TestingScans.HEADER), payload, get -> request(accountId, subject, get));
+        }
         return take(subject, headers, payload).orElseThrow(() -> new AssertionError("no answer for " + subject));
     }
 

@@ -255,6 +255,7 @@ public final class SystemServices {
                 .put("name", broker.identity().name())
                 .put("host", broker.options().host())
                 .put("id", broker.identity().id())
+                // The account-service of 0.6.0 asks for these.
                 .put("confines_tenants", true)
                 .put("takes_passwords", true);
         clusterVersion.get().ifPresent(version -> id.put("cluster_version", version));

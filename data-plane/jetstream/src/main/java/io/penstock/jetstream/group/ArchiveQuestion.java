@@ -1,6 +1,6 @@
 package io.penstock.jetstream.group;
 
-/** What a {@link PeerQuestion.Kind#ARCHIVE_PROBE} asks. Its number is the ordinal; all but the first need cluster version 9. */
+/** What a {@link PeerQuestion.Kind#ARCHIVE_PROBE} asks. Its number is the ordinal. */
 public enum ArchiveQuestion {
     /** Whether the node finds the named object. */
     FIND,

@@ -254,7 +254,7 @@ final class Batcher {
     /** The bytes that a record counts for: its length, or more when applying it takes longer than its length suggests. */
     private static int weight(byte[] record, Waiter waiter) {
         int type = record[0];
-        if (type == RecordType.PUBLISH.code()) {
+        if (type == RecordType.PUBLISH_V2.code()) {
             return record.length;
         }
         if (waiter.storedBytes() > record.length) {

@@ -11,7 +11,6 @@
  * <p>Before an origin changes from limits to interest retention, {@code CopyConsumers} replaces its copies' consumers
  * by durable ones with the same start. A copy that has no consumer at that moment loses what no other consumer needs.
  *
- * <p>While {@code TtlScan} runs, {@code max_age} spares unread messages, since one may say {@code never}. After an
- * update below cluster version 10, stored messages keep having no TTL.
+ * <p>While {@code TtlScan} runs, {@code max_age} spares unread messages, since one may say {@code never}.
  */
 package io.penstock.jetstream.sourcing;

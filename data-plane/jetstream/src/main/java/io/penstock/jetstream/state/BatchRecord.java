@@ -1,20 +1,19 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An atomic batch as the log holds it: the body of a {@link RecordType#PUBLISH_BATCH}.
+ * An atomic batch as the log holds it: the body of a {@link RecordType#PUBLISH_BATCH_V2}.
  *
  * <pre>
  *   batch id | how many | (subject | length of headers | headers | length of payload | payload)*
  * </pre>
  *
  * @param array what offsets of the messages point into
- * @param legacy whether its headers are read by the rules of {@link LegacyHeaders}
+ * @param legacy whether its headers are read by the rules of {@code LegacyHeaders}
  */
 public record BatchRecord(String id, byte[] array, List<Message> messages, boolean legacy) {
     /** One message of the batch. */
@@ -23,7 +22,7 @@ public record BatchRecord(String id, byte[] array, List<Message> messages, boole
     /** Begins a whole record, type and stream included; the messages follow by {@link #add}. */
     public static ByteWriter begin(long stream, String id, int count, int capacity) {
         return new ByteWriter(capacity + 64 + id.length() * 3)
-                .u8(RecordType.PUBLISH_BATCH.code())
+                .u8(RecordType.PUBLISH_BATCH_V2.code())
                 .varint(stream)
                 .text(id)
                 .varint(count);
@@ -44,21 +43,16 @@ public record BatchRecord(String id, byte[] array, List<Message> messages, boole
             byte[] payload,
             int payloadOffset,
             int payloadLength) {
-        // Records of fast batches are built here too, and keep their type.
-        if (out.array()[0] == RecordType.PUBLISH_BATCH.code()
-                && !LegacyHeaders.agree(headers, headersOffset, headersLength)) {
-            out.array()[0] = (byte) RecordType.PUBLISH_BATCH_V2.code();
-        }
         out.latin(subject).varint(headersLength).raw(headers, headersOffset, headersLength);
         out.varint(payloadLength).raw(payload, payloadOffset, payloadLength);
     }
 
-    /** Reads a whole record. */
+    /** Reads a whole record that {@link #begin} began. */
     public static BatchRecord of(byte[] record, int length) {
         ByteReader in = new ByteReader(record, 0, length);
-        boolean legacy = in.u8() == RecordType.PUBLISH_BATCH.code();
+        in.skip(1);
         in.varint();
-        return read(in, legacy);
+        return read(in, false);
     }
 
     /** Reads the body; the messages point into the reader's array. */

@@ -51,7 +51,6 @@ public final class CutRecord {
     private static final int KEEP = 9;
     private static final int KEEP_BOUNDED = 12;
 
-    // This needs cluster version 17.
     private static final int EPOCH = 15;
 
     /** Names the dormant mark that every replica knows {@link StateKind#UNCLAIMED}. */

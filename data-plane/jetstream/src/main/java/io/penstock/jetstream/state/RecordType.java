@@ -21,7 +21,7 @@ public enum RecordType {
     STREAM_UPDATE(2),
     /** Removes a stream and everything in it. Body: account, folder and erasures of its archive, if it has one. */
     STREAM_DELETE(3),
-    /** Stores a message. Body: subject, length of headers, headers, payload. */
+    /** As {@link #PUBLISH_V2}, with the headers read by {@code LegacyHeaders}. Only earlier releases write it. */
     PUBLISH(4),
     /** Removes messages. Body: count, patterns; sequence below which; how many to keep. */
     PURGE(5),
@@ -53,13 +53,13 @@ public enum RecordType {
     CHECK(17),
     /** The cluster's metadata takes in a stream from before the node joined. Body: generation, version. */
     ADOPT(18),
-    /** Stores all messages of an atomic batch or none. Body: see {@link BatchRecord}. */
+    /** As {@link #PUBLISH_BATCH_V2}, with the headers read by {@code LegacyHeaders}. Only earlier releases write it. */
     PUBLISH_BATCH(19),
     /** Removes messages that no replica can read, and lists them as lost. Body: sequences. */
     MESSAGES_LOST(22),
-    /** As {@link #PUBLISH}, for a message whose headers {@code LegacyHeaders} would misread. */
+    /** Stores a message. Body: subject, length of headers, headers, payload. */
     PUBLISH_V2(24),
-    /** As {@link #PUBLISH_BATCH}, for a batch with such a message. */
+    /** Stores all messages of an atomic batch or none. Body: see {@link BatchRecord}. */
     PUBLISH_BATCH_V2(25),
     /** As {@link #TICK}, but an expired purge of a key leaves no marker. For streams with delete markers. */
     TICK_V2(26),
@@ -79,28 +79,28 @@ public enum RecordType {
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
     PUBLISH_ONCE(40),
     /**
-     * A publish that its node may resend. Needs cluster version 12. Body: sender, number, distance to the sender's oldest open
+     * A publish that its node may resend. Body: sender, number, distance to the sender's oldest open
      * number, then the type and body of the publish.
      */
     NUMBERED(46),
-    /** Gives stored messages their TTLs. Needs cluster version 10. Body: last sequence read, (sequence, time, TTL + 1)*. */
+    /** Gives stored messages their TTLs. Body: last sequence read, (sequence, time, TTL + 1)*. */
     STORED_TTLS(39),
-    /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
+    /** Changes the map of archived objects. Body: see {@code ArchiveRecord}. */
     ARCHIVE(41),
-    /** Replaces the stream's schemas. Needs cluster version 6. Body: expected generation, generation, bundle. */
+    /** Replaces the stream's schemas. Body: expected generation, generation, bundle. */
     SCHEMAS(42),
-    /** Changes the MQTT sessions of a queue. Needs cluster version 7. Body: see {@code MqttRecord}. */
+    /** Changes the MQTT sessions of a queue. Body: see {@code MqttRecord}. */
     MQTT(43),
-    /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. Needs cluster version 8. */
+    /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. */
     IMPORT_PART(44),
-    /** What a failover mirror copies beside messages. Needs cluster version 10. Body: see {@link FailoverRecord}. */
+    /** What a failover mirror copies beside messages. Body: see {@link FailoverRecord}. */
     FAILOVER(45),
-    /** A step of a standby that takes cuts. Needs cluster version 16. Body: see {@link CutRecord}. */
+    /** A step of a standby that takes cuts. Body: see {@link CutRecord}. */
     CUT(47);
 
     /**
      * A bit in the type's byte. The record's time may be earlier than its stream's last one, so the stream keeps its
-     * messages' times in order by itself. Needs cluster version 9 in a replicated group.
+     * messages' times in order by itself.
      */
     public static final int KEEP_ORDER = 0x80;
 

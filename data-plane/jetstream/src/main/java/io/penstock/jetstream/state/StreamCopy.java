@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class StreamCopy {
 
-    /** The largest rest below cluster version 8, where it is one record. */
+    /** A rest up to this size needs no check of the memory that it takes. */
     public static final int MAX_REST_BYTES = 64 << 20;
 
     private static final List<StateKind> MOVED = Stream.of(StateKind.values())

@@ -19,7 +19,6 @@ import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
-import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.jetstream.state.header.ProducerPart;
 import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
@@ -141,12 +140,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         this.headersOffset = headersOffset;
         this.payloadOffset = payloadOffset;
         int headers = payloadOffset - headersOffset;
-        boolean ordinary = headers == 0 || LegacyHeaders.agreeWithoutBatch(record, headersOffset, headers);
-        if (producer == null && !ordinary && !LegacyHeaders.agree(record, headersOffset, headers)) {
-            record[numbered == null ? 0 : headLength(stream, numbered) - 1] = (byte) RecordType.PUBLISH_V2.code();
-        }
         this.fast = FastBatchPart.of(reply, record, headersOffset, headers);
-        this.batch = ordinary || fast != null ? null : BatchPart.of(record, headersOffset, headers);
+        this.batch = headers == 0 || fast != null ? null : BatchPart.of(record, headersOffset, headers);
     }
 
     /** Copies the message; on the publisher's event loop. */
@@ -162,7 +157,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
                 + subject.length()
                 + ByteWriter.varintBytes(headers);
         ByteWriter out = new ByteWriter(head + headers + payload);
-        head(out, RecordType.PUBLISH, stream, numbered).latin(subject).varint(headers);
+        head(out, RecordType.PUBLISH_V2, stream, numbered).latin(subject).varint(headers);
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);
         byte[] record = out.array();

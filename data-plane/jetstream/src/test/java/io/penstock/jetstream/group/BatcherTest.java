@@ -114,7 +114,9 @@ class BatcherTest {
                     public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
                         ByteReader in = new ByteReader(entry, 0, length);
                         while (in.hasMore()) {
-                            order.add(in.text());
+                            byte[] record = in.block();
+                            record[0] &= (byte) ~RecordType.KEEP_ORDER;
+                            order.add(new String(record, StandardCharsets.UTF_8));
                         }
                         List<Runnable> released = new ArrayList<>();
                         batcher.settled((Batcher.Entry) attachment, released);

@@ -99,9 +99,6 @@ public final class ClusterCommand {
 
     /** False also while a new metadata leader has no plan yet. */
     static boolean isDrained(JsonNode plan, String name) {
-        if (plan.path("state").asText().equals("upgrading")) {
-            throw new AdminException("the drain goes on, but its progress is shown only once all nodes are upgraded");
-        }
         if (plan.path("nodes").isEmpty()) {
             return false;
         }

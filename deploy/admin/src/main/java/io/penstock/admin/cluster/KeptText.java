@@ -48,7 +48,7 @@ final class KeptText {
         }
         if (!listing.path("silent").isEmpty()) {
             return Optional.of("No answer from " + Words.names(listing.path("silent"))
-                    + ". A node does not answer while it is down or runs release 0.3.0 or earlier.");
+                    + ". A node does not answer while it is down.");
         }
         return listing.path("answered").isEmpty()
                 ? Optional.of("No node with JetStream answers. Check the region's name, and that the user belongs to"

@@ -14,6 +14,6 @@ public enum Loss {
     DELIVERY_DENIED,
     /** A message exceeded the client's maximum packet size. */
     DELIVERY_TOO_LARGE,
-    /** The dead letters had no room for a refused publish. Needs cluster version 10. */
+    /** The dead letters had no room for a refused publish. */
     DEAD_LETTER_DISCARDED
 }

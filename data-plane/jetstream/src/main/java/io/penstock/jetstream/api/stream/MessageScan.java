@@ -23,7 +23,7 @@ import java.util.List;
 
 /**
  * Reads the matching messages of a range for the control plane. The request is a {@code STREAM.MSG.GET} with the header
- * {@value #HEADER}, so a node that has no scans answers it with the first message of the subject. Owned by the loop.
+ * {@value #HEADER}. Owned by the loop.
  *
  * <pre>
  * numbers are little endian

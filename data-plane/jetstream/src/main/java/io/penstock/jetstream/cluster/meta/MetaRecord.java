@@ -15,7 +15,7 @@ public sealed interface MetaRecord {
     /** Every node has been seen with this version of the peer protocol or a later one. */
     record ClusterVersion(int version) implements MetaRecord {}
 
-    /** An operator pauses or resumes the balancer. Needs cluster version 4. */
+    /** An operator pauses or resumes the balancer. */
     record BalancerPaused(boolean paused) implements MetaRecord {}
 
     /** A node joins, again with another incarnation, or tells of new tags. */
@@ -38,7 +38,7 @@ public sealed interface MetaRecord {
      * @param expected generation it must have, 0 when it must not exist
      * @param config JSON
      * @param request who asked, or null
-     * @param created when a new stream's data was created, or 0 for now. Needs cluster version 17 unless it is 0
+     * @param created when a new stream's data was created, or 0 for now
      */
     record StreamSet(
             String account, String stream, long expected, byte[] config, String group, Request request, long created)

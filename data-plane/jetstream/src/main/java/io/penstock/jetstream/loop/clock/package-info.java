@@ -11,7 +11,6 @@
  *
  * <p>An entry's time is later than that of the entry before, unless that one is more than 5 s ahead of the leader's
  * time. So a wrong time does not stay in a log. Records carry the bit {@code KEEP_ORDER}: while their stream holds
- * messages, a new message's time is not earlier than its last one. Below cluster version 9 a replicated group sets no
- * such bit, its time never goes back, and nothing expires while it is more than 5 s ahead.
+ * messages, a new message's time is not earlier than its last one.
  */
 package io.penstock.jetstream.loop.clock;

@@ -44,7 +44,7 @@ public final class ArchiveRecord {
         return head(DROP, epoch).varint(first).varint(last).toBytes();
     }
 
-    /** Ends the grace period of a tombstone. Needs cluster version 9. */
+    /** Ends the grace period of a tombstone. */
     public static byte[] purge() {
         return new byte[] {PURGE};
     }

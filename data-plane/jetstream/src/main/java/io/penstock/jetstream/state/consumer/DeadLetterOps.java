@@ -21,7 +21,7 @@ public final class DeadLetterOps {
     private static final int REDRIVE = 13;
     /** A redrive goes on; its progress, and the messages that the consumer gets with it. */
     private static final int ADVANCE = 14;
-    /** Later dead letters get a new producer id. Needs cluster version 17. */
+    /** Later dead letters get a new producer id. */
     private static final int RENEW = 15;
 
     private DeadLetterOps() {}

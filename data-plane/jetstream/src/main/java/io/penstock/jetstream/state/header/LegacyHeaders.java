@@ -7,77 +7,11 @@ import java.nio.charset.StandardCharsets;
 /**
  * Reads headers as the first release did. Publish checks run when a record is applied, so a log that release wrote must
  * be replayed by its rules, or a message it acknowledged could be refused. These rules must never change.
- *
- * <p>New messages keep the old record types whenever both readings give the same result. Nodes of the first release can
- * then follow the log while a cluster is upgraded.
  */
-public final class LegacyHeaders {
+final class LegacyHeaders {
     private static final long SECOND = 1_000_000_000L;
 
     private LegacyHeaders() {}
-
-    /** Whether a header block has the same effect by these rules as by the present ones. When in doubt, false. */
-    public static boolean agree(byte[] bytes, int offset, int length) {
-        return agreeWithout(0, bytes, offset, length);
-    }
-
-    /** Whether they {@link #agree} and name no atomic batch, in one pass. */
-    public static boolean agreeWithoutBatch(byte[] bytes, int offset, int length) {
-        return agreeWithout(HeaderField.BATCH_ID.bit, bytes, offset, length);
-    }
-
-    private static boolean agreeWithout(int excludedFields, byte[] bytes, int offset, int length) {
-        int end = offset + length;
-        int seen = excludedFields;
-        for (int line = nextLine(bytes, offset, end); line < end; ) {
-            int next = nextLine(bytes, line, end);
-            HeaderField field = HeaderField.at(bytes, line, next);
-            if (field != null) {
-                boolean framed = line - offset >= 2
-                        && bytes[line - 2] == '\r'
-                        && bytes[next - 2] == '\r'
-                        && bytes[next - 1] == '\n';
-                int from = Headers.valueStart(bytes, line + field.header.length() + 1, next);
-                if (!framed || (seen & field.bit) != 0 || !agree(field, bytes, from, next - 2)) {
-                    return false;
-                }
-                seen |= field.bit;
-            }
-            line = next;
-        }
-        return true;
-    }
-
-    private static boolean agree(HeaderField field, byte[] bytes, int from, int to) {
-        if (from >= to) {
-            return switch (field) {
-                case STREAM_SOURCE, INCREMENT, SCHEDULE, SCHEDULER, SCHEDULE_NEXT, BATCH_ID -> false;
-                default -> true;
-            };
-        }
-        return switch (field) {
-            case EXPECTED_LAST_SEQUENCE, EXPECTED_LAST_SUBJECT_SEQUENCE ->
-                to - from <= 18 && Headers.number(bytes, from, to) >= 0;
-            case TTL -> {
-                String value = new String(bytes, from, to - from, StandardCharsets.UTF_8);
-                yield ttl(value.strip()) == PublishHeaders.ttl(value);
-            }
-            // A roll-up of the whole stream used to be left out when no consumer wanted its message.
-            case ROLLUP -> to - from == 3 && bytes[from] == 's' && bytes[from + 1] == 'u' && bytes[from + 2] == 'b';
-            case INCREMENT, SCHEDULE, SCHEDULER, SCHEDULE_NEXT -> false;
-            default -> isTrimmedText(bytes, from, to);
-        };
-    }
-
-    private static boolean isTrimmedText(byte[] bytes, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (bytes[i] < 0) {
-                String value = new String(bytes, from, to - from, StandardCharsets.UTF_8);
-                return value.equals(value.strip()) && value.indexOf('\uFFFD') < 0;
-            }
-        }
-        return bytes[from] > ' ' && bytes[to - 1] > ' ';
-    }
 
     /** Fills {@code into}, which is clear, from the header block. */
     static void parse(byte[] bytes, int offset, int length, PublishHeaders into) {

@@ -10,7 +10,6 @@ public enum MqttDrop {
     PUBLISH_REJECTED(4),
     DELIVERY_DENIED(5),
     DELIVERY_TOO_LARGE(6),
-    /** Needs cluster version 10. */
     DEAD_LETTER_DISCARDED(7);
 
     final int code;

@@ -46,7 +46,7 @@ public sealed interface MqttRecord {
      * @param expirySeconds how long the session outlives the connection
      * @param will opaque here; empty for none
      * @param maxSessions the account's bound on sessions and shared groups
-     * @param userKey empty if unknown; any other needs cluster version 10
+     * @param userKey empty if unknown
      */
     record Attach(
             String clientId,
@@ -192,7 +192,7 @@ public sealed interface MqttRecord {
         }
     }
 
-    /** Removes the messages up to a sequence, and counts those that were still needed. Needs cluster version 8. */
+    /** Removes the messages up to a sequence, and counts those that were still needed. */
     record Discard(long lastSequence) implements MqttRecord {
         @Override
         public void encode(ByteWriter out) {
@@ -202,7 +202,7 @@ public sealed interface MqttRecord {
 
     /**
      * Adds, replaces and removes subscriptions, all or none. A subscription's waiting messages stay owed if it falls to
-     * QoS 0, or if it is removed and overlaps one that remains. Needs cluster version 10.
+     * QoS 0, or if it is removed and overlaps one that remains.
      */
     record Change(long session, long epoch, List<MqttSubscription> added, List<String> removed, int maxSessions)
             implements OfSession {
