@@ -13,6 +13,7 @@ import io.penstock.broker.routing.LeaderRouter;
 import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.RoutingAccount;
+import io.penstock.broker.transport.SocketConnection;
 import io.penstock.protocol.metrics.RecoveryCheck;
 import io.penstock.protocol.time.ClusterTimeouts;
 import java.util.List;
@@ -92,12 +93,13 @@ final class StreamSender {
             return false;
         }
         boolean kept = charge(message);
-        if (queue.isFull(!kept || memory.isShortOfSpare())) {
-            queue.resumeLater(message.pausePublisher(ClusterTimeouts.REQUEST_WAIT_NANOS));
+        SocketConnection publisher = message.publisherSocket();
+        if (queue.isFull(!kept || memory.isShortOfSpare()) && publisher != null) {
+            queue.resumeLater(publisher.pauseInputFor(ClusterTimeouts.REQUEST_WAIT_NANOS));
         }
         boolean hasReply = !message.replySlice().isEmpty();
         if (!kept && queue.mayBypass(now)) {
-            if (!hasReply || kind != RequestId.Kind.PUBLISH || message.publisherSocket() == null) {
+            if (!hasReply || kind != RequestId.Kind.PUBLISH || publisher == null) {
                 return false;
             }
             // The publish still gets a number, so that its publisher hears of its loss. The pause bounds these.

@@ -510,13 +510,8 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public ReadPause pausePublisher() {
-        return pausePublisher(ReadPause.LONGEST.toNanos());
-    }
-
-    /** The pause ends by itself after this time. */
-    public ReadPause pausePublisher(long nanos) {
         SocketConnection publisher = publisherSocket();
-        return publisher == null ? ReadPause.NONE : publisher.pauseInputFor(nanos);
+        return publisher == null ? ReadPause.NONE : publisher.pauseInputFor(ReadPause.LONGEST.toNanos());
     }
 
     @Override
