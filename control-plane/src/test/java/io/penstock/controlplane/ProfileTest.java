@@ -48,7 +48,7 @@ class ProfileTest extends PlanTest {
     }
 
     @Test
-    void onlyBillingsOwn404LetsAnAddressChange() {
+    void anAddressChangesOnlyOnceBillingHasConfirmed() {
         String code = code();
         for (String body : List.of("", "<h1>Not Found</h1>", "{}")) {
             billing.on(
@@ -57,7 +57,7 @@ class ProfileTest extends PlanTest {
                     _ -> new Billing.Answer(404, Map.of(), body.getBytes(StandardCharsets.UTF_8)));
             assertThat(confirm(api, next, code).status()).isEqualTo(503);
         }
-        billing.on("POST", "/owner-moves", _ -> TestingBilling.problem(404, "not_found", "No such route."));
+        billing.on("POST", "/owner-moves", _ -> new Billing.Answer(204, Map.of(), new byte[0]));
         succeeded(confirm(api, next, code));
     }
 

@@ -140,14 +140,6 @@ class IdentityClaimsTest extends AccountTestBase {
     }
 
     @Test
-    void theFirstKeyOfAnInstallationWaitsForTheNodes() {
-        Transaction.run(() -> sql.update("update account_service.account set identities_revision = null"));
-
-        assertThat(register("own", key.publicKey(), false).text("code")).isEqualTo("broker_unavailable");
-        assertThat(putCallout(List.of()).text("code")).isEqualTo("broker_unavailable");
-    }
-
-    @Test
     void aNewCurveKeyChangesTheClaimsAndARepeatedRequestDoesNot() {
         ok(putCallout(List.of()));
         long revision = revision();

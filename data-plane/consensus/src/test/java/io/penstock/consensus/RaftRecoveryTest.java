@@ -9,6 +9,7 @@ import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.membership.PeerNames;
 import io.penstock.consensus.raft.rpc.Rpc;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -260,7 +261,12 @@ class RaftRecoveryTest {
                 .filter(node -> !node.equals(leader) && !node.equals(full.name))
                 .findFirst()
                 .orElseThrow();
-        full.disk.capacity(0);
+        // The disk still reports free space, as under a quota, so the replica tries its checkpoint.
+        full.disk.failWith((operation, _) -> {
+            if (operation.equals("write")) {
+                throw new IOException("No space left on device");
+            }
+        });
         rig.commit(2);
         rig.until("an entry that waits for the disk", () -> full.group.lastIndex() > full.group.appliedIndex());
         rig.until("a vote that waits for the disk, and the next leader", () -> {
@@ -276,7 +282,7 @@ class RaftRecoveryTest {
                 "the next engine",
                 () -> full.machine.roles.size() > roles && full.machine.roles.getLast() == Role.FOLLOWER);
 
-        full.disk.capacity(Long.MAX_VALUE);
+        full.disk.failWith((_, _) -> {});
         rig.kill(third);
 
         rig.commit(3);

@@ -254,9 +254,6 @@ final class Batcher {
     /** The bytes that a record counts for: its length, or more when applying it takes longer than its length suggests. */
     private static int weight(byte[] record, Waiter waiter) {
         int type = record[0];
-        if (type == RecordType.PUBLISH_V2.code()) {
-            return record.length;
-        }
         if (waiter.storedBytes() > record.length) {
             return Math.max(record.length, (int) Math.min(FULL_BYTES, waiter.storedBytes()));
         }

@@ -12,6 +12,7 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.ChunkTable;
 import io.penstock.storage.segment.PackedFormat;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
@@ -412,13 +413,14 @@ class CompressedStoreTest {
     }
 
     @Test
-    void aStreamWithoutCompressionHasTheFormatOfBefore() {
-        assertThat(Bytes.getInt(disk(false), 4)).isEqualTo(1);
-        assertThat(Bytes.getInt(disk(true), 4)).isEqualTo(2);
+    void aStreamWithoutCompressionHasTheFormatOfBefore() throws IOException {
+        assertThat(Bytes.getInt(manifest(false), 4)).isEqualTo(1);
+        assertThat(Bytes.getInt(manifest(true), 4)).isEqualTo(2);
     }
 
-    private byte[] disk(boolean compressed) {
+    private byte[] manifest(boolean compressed) throws IOException {
         TestingDisk disk = filled(compressed);
-        return disk.bytes(disk.files("/manifest").getFirst());
+        Path file = disk.files("/manifest").getFirst();
+        return ChunkTable.decode(disk.bytes(file)).read(disk, file).encode();
     }
 }

@@ -12,6 +12,7 @@ import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingByteCounter;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.ChunkTable;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
@@ -32,6 +33,10 @@ class LargeStreamsTest {
     private final TestingDisk disk = new TestingDisk();
     private final TestingByteCounter counter = new TestingByteCounter(disk);
     private StoreDirectory directory;
+
+    private Manifest manifest(Path file) throws IOException {
+        return ChunkTable.decode(disk.bytes(file)).read(disk, file);
+    }
 
     private StreamStore open() {
         StoreOptions options = new StoreOptions(SEGMENT_BYTES, 8192, 8192, threads.memory(256 << 20), 8, 128);
@@ -92,10 +97,10 @@ class LargeStreamsTest {
         Path file = disk.files(Manifest.NAME).getFirst();
         FileOptions options = new FileOptions(SEGMENT_BYTES, 8192, 8192, 8, 128);
         StoreContext context = new StoreContext(counter, options, threads.memory(256 << 20), metrics);
-        CopiedSubjects.build(context, file.getParent(), Manifest.decode(disk.bytes(file)));
+        CopiedSubjects.build(context, file.getParent(), manifest(file));
         open().close();
         counter.written.set(0);
-        CopiedSubjects.build(context, file.getParent(), Manifest.decode(disk.bytes(file)));
+        CopiedSubjects.build(context, file.getParent(), manifest(file));
         assertFewIndexesWereRead();
         assertThat(counter.written).hasValue(0);
     }
