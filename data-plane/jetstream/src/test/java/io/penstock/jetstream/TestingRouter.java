@@ -27,6 +27,9 @@ final class TestingRouter {
 
     Link link = (_, _, _) -> true;
 
+    /** The description of the account's only export, or null. */
+    String export;
+
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
@@ -106,6 +109,11 @@ final class TestingRouter {
         @Override
         public String account() {
             return "A";
+        }
+
+        @Override
+        public List<String> exportsBelow(String prefix) {
+            return export == null ? List.of() : List.of(export);
         }
 
         @Override
