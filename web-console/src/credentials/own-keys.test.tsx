@@ -7,6 +7,7 @@ import { addGroup, OWN_KEY, setCallout, XKEY } from '../../testing/responses/cre
 import { CONNECTION } from '../../testing/responses/links';
 import { IDS } from '../../testing/seed';
 import { render } from '../terraform/render';
+import { signSnippets } from './sign-snippets';
 
 const A = `/accounts/${IDS.account}`;
 const button = (name: string) => screen.findByRole('button', { name });
@@ -46,6 +47,11 @@ it('gives each user an inbox and a bucket, and names the functions after a typo'
     { kind: 'write_kv', bucket: 'user-{{tag(id)}}' },
     { kind: 'inbox' },
   ]);
+});
+
+it('signs an id in Go without changing its case', () => {
+  const code = signSnippets('ACCOUNT', false).map((tab) => tab.text);
+  expect(code.join()).toContain('claims.Tags = jwt.TagList{"id:alice"}');
 });
 
 it('does not offer such a group for a credential', async () => {

@@ -47,7 +47,7 @@ func main() {
 	claims.IssuerAccount = "${account}"
 	claims.Expires = time.Now().Add(time.Hour).Unix()
 	${unscoped ? 'claims.Pub.Allow.Add("users.alice.>")' : 'claims.SetScoped(true)'}
-	${unscoped ? 'claims.Sub.Allow.Add("users.alice.>")' : 'claims.Tags.Add("id:alice")'}
+	${unscoped ? 'claims.Sub.Allow.Add("users.alice.>")' : 'claims.Tags = jwt.TagList{"id:alice"} // Tags.Add would put the id in lower case.'}
 	creds := must(jwt.FormatUserConfig(must(claims.Encode(signer)), must(user.Seed())))
 	if err := os.WriteFile("alice.creds", creds, 0o600); err != nil {
 		log.Fatal(err)
