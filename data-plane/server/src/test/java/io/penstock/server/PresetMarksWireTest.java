@@ -1,6 +1,7 @@
 package io.penstock.server;
 
 import static io.penstock.server.TestingClient.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,11 +40,13 @@ class PresetMarksWireTest {
         tenant.start(List.of("nothing"));
         addEndUser("alice", "users.alice.>", ".0.alice");
         addEndUser("alice-phone", "users.alice.>", ".0.alice");
+        addEndUser("alice-demoted", "users.alice.y", ".0.alice");
         addEndUser("bob", "users.bob.>", ".0.bob");
         addEndUser("untagged", "users.>", "");
         addEndUser("auditor", "users.>", ".0.auditor");
         tenant.addUser("listener", List.of("nothing"), List.of(">", PresetMarks.OWN_INBOXES));
         tenant.startEdge("edge-alice", 2, "alice");
+        tenant.startEdge("edge-demoted", 3, "alice-demoted");
         backend = tenant.connect("e0", "a");
         for (String region : List.of("east", "west")) {
             TestingSites.await(
@@ -60,6 +63,7 @@ class PresetMarksWireTest {
     private void addEndUser(String name, String subjects, String id) throws Exception {
         List<String> publishes = new ArrayList<>(List.of(
                 "$JS.ACK.EVENTS.*.*.*.*.*.*",
+                PresetMarks.ownSubjects("EVENTS"),
                 PresetMarks.ownConsumers("EVENTS"),
                 PresetMarks.ownConsumers("EVENTS") + id));
         for (String request : List.of(
@@ -138,12 +142,39 @@ class PresetMarksWireTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"e0", "e1", "w", "edge-demoted"})
+    void anOwnConsumerStopsDeliveringWhatItsOwnerHasLost(String node) throws Exception {
+        String name = "earlier-" + node;
+        put(user("e0", "alice"), name, "'filter_subjects':['users.alice.x','users.alice.y']");
+        backend.publish("users.alice.y", 1, 1);
+        TestingClient demoted = user(node, "alice-demoted");
+        String inbox = demoted.nats().createInbox();
+        Subscription deliveries = demoted.nats().subscribe(inbox);
+        demoted.nats().publish(API + "CONSUMER.MSG.NEXT.EVENTS." + name, inbox, "2".getBytes(UTF_8));
+        assertThat(deliveries.nextMessage(PATIENCE).getSubject()).isEqualTo("users.alice.y");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e0", "e1", "w", "edge-alice"})
+    void anEndUserListsOnlyItsSubjects(String node) throws Exception {
+        TestingClient alice = user(node, "alice");
+        String info = API + "STREAM.INFO.EVENTS";
+        assertThat(alice.request(info, null, "{\"subjects_filter\":\">\"}", PATIENCE)
+                        .toString())
+                .contains("may subscribe to")
+                .doesNotContain("users.bob");
+        assertThat(alice.request(info, null, "{\"subjects_filter\":\"users.alice.x\"}", PATIENCE)
+                        .at("/state/subjects"))
+                .hasToString("{\"users.alice.x\":1}");
+    }
+
     @Test
     void aConsumerThatAnotherEntryNamesIsReadButNotChanged() throws Exception {
-        put(backend, "named", "'filter_subject':'users.alice.>'");
+        put(backend, "named", "'filter_subject':'users.bob.>'");
         TestingClient alice = user("e1", "alice");
         assertThat(pull(alice, "named", null).nextMessage(PATIENCE).getSubject())
-                .isEqualTo("users.alice.x");
+                .isEqualTo("users.bob.x");
         assertThat(ask(alice, "DELETE", "named").has("error")).isTrue();
     }
 

@@ -28,4 +28,9 @@ public final class PresetMarks {
     public static String ownConsumers(String stream) {
         return CREATE_PREFIX + stream + "." + OWN_TOKEN;
     }
+
+    /** With this publish entry, the stream's info lists only subjects that the user may subscribe to. */
+    public static String ownSubjects(String stream) {
+        return "$JS.API.STREAM.INFO." + stream + "." + OWN_TOKEN;
+    }
 }

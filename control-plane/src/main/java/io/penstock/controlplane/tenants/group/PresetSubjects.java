@@ -50,6 +50,12 @@ final class PresetSubjects {
         };
     }
 
+    static boolean readsWhole(Preset preset, List<String> userIds, String stream) {
+        List<String> subjects = publish(preset, userIds);
+        return subjects.contains(API + "CONSUMER.LIST." + stream)
+                || subjects.contains(API + "STREAM.MSG.GET." + stream);
+    }
+
     static List<String> subscribe(Preset preset, boolean ownInbox) {
         return switch (preset.kind()) {
             case SUBSCRIBE -> preset.subjects();

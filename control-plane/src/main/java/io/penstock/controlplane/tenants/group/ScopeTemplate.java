@@ -3,6 +3,7 @@ package io.penstock.controlplane.tenants.group;
 import io.penstock.claims.PresetMarks;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.protocol.Subjects;
 import jakarta.annotation.Nullable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -110,6 +111,9 @@ public record ScopeTemplate(
             domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, userIds, name)));
             subscribing.addAll(PresetSubjects.subscribe(preset, own.has(Preset.Kind.INBOX)));
         }
+        own.presets().stream()
+                .filter(preset -> preset.kind() == Preset.Kind.CONSUME && !own.listsSubjects(preset.stream(), userIds))
+                .forEach(preset -> publishing.add(PresetMarks.ownSubjects(preset.stream())));
         publishing.add(OWN_INFO);
         if (publishing.stream().anyMatch(ScopeTemplate::startsWithWildcard)
                 && own.publish().allow().stream().noneMatch(EVERYTHING::contains)) {
@@ -143,8 +147,31 @@ public record ScopeTemplate(
                 || subjectsOf(Preset.Kind.SUBSCRIBE).anyMatch(PresetMarks.SHARED_INBOX::equals);
     }
 
-    /** The functions that give each user its own inbox, or else its own subjects to subscribe to. */
+    /** Whether a preset reads the whole stream, or the tenant wrote that users may ask for its info. */
+    private boolean listsSubjects(String stream, List<String> userIds) {
+        return presets.stream().anyMatch(preset -> PresetSubjects.readsWhole(preset, userIds, stream))
+                || publish.allow().stream()
+                        .filter(entry -> entry.startsWith("$") || EVERYTHING.contains(entry))
+                        .anyMatch(entry -> Subjects.isSubset("$JS.API.STREAM.INFO." + stream, entry));
+    }
+
+    /** Whether a private inbox is all that the users have of their own, and no subscription could bound their consumers. */
+    private boolean isService() {
+        return !has(Preset.Kind.SUBSCRIBE)
+                && subscribe.allow().isEmpty()
+                && Stream.concat(
+                                presets.stream().flatMap(preset -> PresetSubjects.publish(preset, List.of()).stream()),
+                                Stream.concat(publish.allow().stream(), subjectsOf(Preset.Kind.RESPOND)))
+                        .flatMap(TemplateFunctions::ofUser)
+                        .findAny()
+                        .isEmpty();
+    }
+
+    /** The functions that give each end user its own inbox, or else its own subjects to subscribe to. */
     private List<String> userIds() {
+        if (isService()) {
+            return List.of();
+        }
         Stream<String> subjects = has(Preset.Kind.INBOX)
                 ? subjectsOf(Preset.Kind.INBOX)
                 : Stream.concat(subjectsOf(Preset.Kind.SUBSCRIBE), subscribe.allow().stream());

@@ -72,9 +72,40 @@ class PresetTest {
         assertThat(mayPublish(withInbox, "$JS.API.CONSUMER.LIST.S")).isFalse();
     }
 
+    @Test
+    void aServiceWithAPrivateInboxKeepsTheWholeStream() {
+        Preset consume = new Preset(Kind.CONSUME, null, "S", null, null);
+        Preset inbox = new Preset(Kind.INBOX, null, null, null, null);
+        assertThat(marks(template(consume, inbox, new Preset(Kind.RESPOND, List.of("svc.>"), null, null, null))))
+                .isEmpty();
+        assertThat(List.of(
+                        LISTEN,
+                        new Preset(Kind.PUBLISH, List.of("u.{{tag(id)}}"), null, null, null),
+                        new Preset(Kind.RESPOND, List.of("u.{{tag(id)}}"), null, null, null),
+                        new Preset(Kind.READ_KV, null, null, null, "u-{{tag(id)}}")))
+                .noneMatch(ofEndUsers ->
+                        marks(template(consume, inbox, ofEndUsers)).isEmpty());
+    }
+
+    @Test
+    void onlyWhoReadsTheWholeStreamListsAllItsSubjects() {
+        Preset any = new Preset(Kind.CONSUME, null, "KV_b", null, null);
+        Preset named = new Preset(Kind.CONSUME, null, "KV_b", "c", null);
+        Preset mine = new Preset(Kind.SUBSCRIBE, List.of("u.{{name()}}"), null, null, null);
+        SubjectPermission info = new SubjectPermission(List.of("$JS.API.STREAM.INFO.*"), null);
+        String mark = "$JS.API.STREAM.INFO.KV_b.$OWN";
+        assertThat(List.of(template(named), template(any, mine)))
+                .allMatch(template -> template.compiled().publish().allow().contains(mark));
+        assertThat(List.of(
+                        template(named, any),
+                        template(named, new Preset(Kind.READ_KV, null, null, null, "b")),
+                        new ScopeTemplate(info, null, null, null, null, null, null, null, null, List.of(named))))
+                .noneMatch(template -> template.compiled().publish().allow().contains(mark));
+    }
+
     private static List<String> marks(ScopeTemplate template) {
         return template.compiled(Optional.of("hub")).publish().allow().stream()
-                .filter(subject -> subject.contains("$OWN"))
+                .filter(subject -> subject.contains(".CREATE.") && subject.contains("$OWN"))
                 .toList();
     }
 

@@ -27,7 +27,13 @@ public final class OwnConsumers {
     public static final String NOBODY = "nobody";
 
     /** The request whose right also counts for acknowledgements. */
-    public static final String PULL = "MSG.NEXT";
+    private static final String PULL = "MSG.NEXT";
+
+    private static final String PULLS = ".API.CONSUMER." + PULL + ".";
+    private static final String ACKS = "$JS.ACK.";
+
+    /** From this many tokens on, an acknowledgement has a domain and an account before its stream. */
+    private static final int LONG_ACK_TOKENS = 11;
 
     private static final int OWNER_CHARS = 22;
 
@@ -70,6 +76,15 @@ public final class OwnConsumers {
                         .anyMatch(entry -> Subjects.isSubset(subject, entry) && !narrowed.contains(entry))
                 ? null
                 : owner;
+    }
+
+    /** The owner that the consumer of a pull or an acknowledgement must have. Null if it needs none, and for other subjects. */
+    public String requiredOwner(String subject) {
+        String[] tokens = subject.split("\\.", -1);
+        int stream = subject.startsWith(ACKS)
+                ? (tokens.length < LONG_ACK_TOKENS ? 2 : 4)
+                : subject.startsWith("$JS.") && subject.contains(PULLS) ? tokens.length - 2 : tokens.length;
+        return stream + 1 < tokens.length ? requiredOwner(PULL, tokens[stream], tokens[stream + 1]) : null;
     }
 
     /** @param owner the one that the sender's permissions require; null if they require none */

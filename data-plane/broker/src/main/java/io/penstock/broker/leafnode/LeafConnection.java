@@ -239,6 +239,11 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         session.feed.mark(key);
     }
 
+    private boolean isShownDenied(Envelope message) {
+        return (shownFilter != null && shownFilter.denies(message.subject()))
+                || AuthorityRules.exceedsOwnersRights(message, this);
+    }
+
     @Override
     public boolean deliver(Lane from, Envelope message, Slice subject, int place) {
         if (MqttCopies.staysHere(message, terms)) {
@@ -249,7 +254,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 terms.account(),
                 subject,
                 terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message));
-        if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
+        if ((!message.shownSlice().isEmpty() && isShownDenied(message))
                 || isTooLarge(message, changed == null ? message.headersLength() : changed.length)) {
             message.withhold();
             return false;

@@ -85,6 +85,18 @@ public final class AuthorityRules {
         }
     }
 
+    /**
+     * Whether an end user's own consumer delivers a subject that the user may not subscribe to. A consumer's filters were checked when
+     * it was created, and its owner's tags or template may have changed since.
+     */
+    public static boolean exceedsOwnersRights(Envelope delivery, Connection receiver) {
+        Permissions permissions = receiver.permissions();
+        return !permissions.ownConsumers().isEmpty()
+                && !delivery.replySlice().isEmpty()
+                && !permissions.subscribeRights().allows(delivery.subject())
+                && permissions.ownConsumers().requiredOwner(delivery.reply()) != null;
+    }
+
     /** The reply subject, if this receiver must not learn it; otherwise null. */
     public static String inboxToHide(Envelope message, Connection receiver) {
         Slice reply = message.replySlice();

@@ -27,6 +27,7 @@ final class OriginHeader {
             ".API.CONSUMER.DURABLE.",
             ".API.CONSUMER.INFO.",
             ".API.CONSUMER.REDRIVE.",
+            ".API.STREAM.INFO.",
             ".API.STREAM.RESTORE.",
             ".API.STREAM.SNAPSHOT.");
 

@@ -424,7 +424,8 @@ public final class Router {
     private boolean isShownDenied(ClientEndpoint receiver, SubscriptionEntry sub, Envelope message) {
         lane.spend(receiver.permissions().work());
         DenyFilter filter = receiver.permissions().shownSubjectFilter(sub.queue());
-        return filter != null && filter.denies(message.subject());
+        return (filter != null && filter.denies(message.subject()))
+                || AuthorityRules.exceedsOwnersRights(message, receiver);
     }
 
     private int deliverToHandler(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Handler target) {
