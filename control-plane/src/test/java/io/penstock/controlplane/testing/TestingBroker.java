@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -339,10 +340,16 @@ public class TestingBroker implements Broker, Messaging {
     }
 
     private void subjects(Stream stream, ObjectNode body, ObjectNode answer) {
+        String prefix = body.path("prefix").asText();
+        String text = body.path("contains").asText().toLowerCase(Locale.ROOT);
         NavigableMap<String, Long> counts = new TreeMap<>();
         stream.messages.values().stream()
                 .map(message -> message.path("subject").asText())
                 .filter(subject -> matches(body.path("filter").asText(), subject))
+                .filter(subject -> subject.startsWith(prefix)
+                        && subject.substring(prefix.length())
+                                .toLowerCase(Locale.ROOT)
+                                .contains(text))
                 .forEach(subject -> counts.merge(subject, 1L, Long::sum));
         ArrayNode page = answer.putArray("subjects");
         for (Map.Entry<String, Long> count :
