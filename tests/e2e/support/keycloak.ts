@@ -21,7 +21,11 @@ export function requestToken(realm: string, form: Record<string, string>): Promi
 }
 
 /** Calls the admin API of the stack's Keycloak, and returns the body of the answer. */
-export async function keycloakAdmin(method: 'GET' | 'POST' | 'PUT', path: string, body?: object): Promise<string> {
+export async function keycloakAdmin(
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  body?: object,
+): Promise<string> {
   const granted = await requestToken('master', {
     grant_type: 'password',
     client_id: 'admin-cli',

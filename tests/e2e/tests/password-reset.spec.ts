@@ -56,9 +56,6 @@ test('a password that is set in Keycloak ends the sessions too', async ({ browse
   await page.goto(`${addresses().console}/auth/login`);
   await signIn(page, who);
   await page.goto('about:blank');
-  // Keycloak dates a sign-in in whole seconds.
-  const second = Math.floor(Date.now() / 1000);
-  await expect.poll(() => Math.floor(Date.now() / 1000)).toBeGreaterThan(second);
 
   const found = await keycloakAdmin('GET', `/realms/penstock/users?exact=true&email=${who.email}`);
   const id = (JSON.parse(found) as { id: string }[])[0]?.id ?? '';

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.testing;
 
-import io.penstock.controlplane.people.identity.PasswordTimes;
+import io.penstock.controlplane.people.identity.ProviderSessions;
 import io.penstock.controlplane.people.identity.UserDirectory;
 import io.penstock.controlplane.people.identity.UserDirectory.DirectoryUser;
 import io.penstock.support.problem.ErrorCode;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Alternative
 @Unremovable
 @ApplicationScoped
-public class TestingUserDirectory implements UserDirectory, PasswordTimes {
+public class TestingUserDirectory implements UserDirectory, ProviderSessions {
     /** A password that begins like this does not meet the policy. */
     public static final String REFUSED = "refused by policy";
 
@@ -100,8 +100,8 @@ public class TestingUserDirectory implements UserDirectory, PasswordTimes {
     }
 
     @Override
-    public Optional<Instant> passwordSetAt(String id) {
-        return Optional.ofNullable(setByAdministrator.get(id));
+    public Standing standing(String sub, String sid, boolean claimsStaff) {
+        return new Open(setByAdministrator.getOrDefault(sub, Instant.EPOCH));
     }
 
     /** As by the provider's administrator. Other changes have no date here, so the service must end sessions itself. */

@@ -41,26 +41,24 @@ public final class StaffLogin {
         add("users", Map.of("username", EMAIL, "email", EMAIL, "emailVerified", true, "enabled", true));
         String user = "users/" + firstId("users?exact=true&username=" + EMAIL);
         // Somebody may have signed up with this address: only the printed password may open the staff area.
-        call("PUT", user + "/reset-password", Map.of("type", "password", "value", password, "temporary", false))
-                .accepted();
+        // Setting it again would end the staff's sessions.
+        if (grant("penstock", EMAIL, password).status() != 200) {
+            call("PUT", user + "/reset-password", Map.of("type", "password", "value", password, "temporary", false))
+                    .accepted();
+        }
         add(user + "/role-mappings/realm", role);
     }
 
     private void signInAsAdministrator(String password) {
-        JsonNode grant = browser.submit(
-                        keycloak.resolve("/realms/master/protocol/openid-connect/token"),
-                        Map.of(
-                                "grant_type",
-                                "password",
-                                "client_id",
-                                "admin-cli",
-                                "username",
-                                "admin",
-                                "password",
-                                password))
-                .accepted();
+        JsonNode grant = grant("master", "admin", password).accepted();
         authorization =
                 Map.of("Authorization", "Bearer " + grant.get("access_token").asText());
+    }
+
+    private Browser.Page grant(String realm, String user, String password) {
+        return browser.submit(
+                keycloak.resolve("/realms/" + realm + "/protocol/openid-connect/token"),
+                Map.of("grant_type", "password", "client_id", "admin-cli", "username", user, "password", password));
     }
 
     /** 409 means that it exists. */

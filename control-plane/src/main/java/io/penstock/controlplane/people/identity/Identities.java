@@ -85,7 +85,6 @@ public class Identities {
         if (sub == null || email == null) {
             throw unauthenticated();
         }
-        check.require(sub);
         String name = (String) claims.apply("name");
         String sid = Objects.toString(claims.apply("sid"), "");
         String provider = (String) claims.apply(PROVIDER);
@@ -96,7 +95,10 @@ public class Identities {
                 provider != null && SignIn.isTenantProvider(provider) ? provider : null,
                 time(claims.apply("auth_time")),
                 factors.state(who, sid));
-        return new Session(who.signedIn(signIn), sid, !signIn.bySso() && isStaff(claims.apply(ROLES)));
+        Session session = new Session(who.signedIn(signIn), sid, !signIn.bySso() && isStaff(claims.apply(ROLES)));
+        // This comes last, so that a blocked person learns of the block.
+        check.require(session);
+        return session;
     }
 
     private static Instant time(Object claim) {

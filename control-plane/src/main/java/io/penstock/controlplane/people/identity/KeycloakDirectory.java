@@ -21,6 +21,7 @@ import org.eclipse.microprofile.faulttolerance.Timeout;
 import org.jboss.logging.Logger;
 import org.keycloak.admin.client.CreatedResponseUtil;
 import org.keycloak.admin.client.Keycloak;
+import org.keycloak.admin.client.resource.UserResource;
 import org.keycloak.admin.client.resource.UsersResource;
 import org.keycloak.representations.idm.CredentialRepresentation;
 import org.keycloak.representations.idm.FederatedIdentityRepresentation;
@@ -180,7 +181,11 @@ public class KeycloakDirectory implements UserDirectory {
 
     @Override
     public boolean isStaff(String id) {
-        return users().get(id).roles().realmLevel().listEffective().stream()
+        return hasStaffRole(users().get(id));
+    }
+
+    static boolean hasStaffRole(UserResource user) {
+        return user.roles().realmLevel().listEffective().stream()
                 .anyMatch(role -> Identities.STAFF_ROLE.equals(role.getName()));
     }
 

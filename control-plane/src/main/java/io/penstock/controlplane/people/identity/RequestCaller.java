@@ -11,12 +11,14 @@ class RequestCaller implements CallerCheck {
     private final RequestInfo request;
     private final BearerTokens tokens;
     private final SessionCheck session;
+    private final Identities identities;
     private final Users users;
 
-    RequestCaller(RequestInfo request, BearerTokens tokens, SessionCheck session, Users users) {
+    RequestCaller(RequestInfo request, BearerTokens tokens, SessionCheck session, Identities identities, Users users) {
         this.request = request;
         this.tokens = tokens;
         this.session = session;
+        this.identities = identities;
         this.users = users;
     }
 
@@ -29,7 +31,7 @@ class RequestCaller implements CallerCheck {
                     tokens.authenticate(authorization, new BearerTokens.Origin(request.ip(), request.userAgent())));
             return;
         }
-        session.require(request.principal().sub());
         users.requireUnblocked(request.principal());
+        session.require(identities.current());
     }
 }

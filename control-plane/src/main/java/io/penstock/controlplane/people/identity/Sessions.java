@@ -95,11 +95,26 @@ public class Sessions {
                 .map(tokens -> unseal(hash, tokens));
     }
 
-    /** When the person gave the password, or came back from single sign-on. Empty for a session that has ended. */
-    Optional<Instant> signedInAt(String id) {
+    /**
+     * @param signedInAt when the person gave the password, or came back from single sign-on
+     * @param passwordSetAt null until {@link #notePassword}
+     */
+    record Start(Instant signedInAt, Instant passwordSetAt) {}
+
+    /** Keeps the first date that it is given. */
+    void notePassword(String id, Instant setAt) {
+        tenancy.anonymous(() -> sql.update(
+                "update login_session set password_set_at = ?2 where id_hash = ?1 and password_set_at is null",
+                hash(id),
+                setAt));
+    }
+
+    /** Empty for a session that has ended. */
+    Optional<Start> start(String id) {
         return tenancy.anonymous(() -> sql.first(
-                "select coalesce(signed_in_at, created_at) from login_session where id_hash = ?1 and expires_at > ?2",
-                row -> Sql.instant(row, 1),
+                "select coalesce(signed_in_at, created_at), password_set_at from login_session"
+                        + " where id_hash = ?1 and expires_at > ?2",
+                row -> new Start(Sql.instant(row, 1), Sql.instant(row, 2)),
                 hash(id),
                 clock.instant()));
     }

@@ -22,6 +22,7 @@ import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -269,6 +270,19 @@ class AccessEndsTest {
 
             assertThat(signIn.header("Location")).endsWith("/auth/login?redirect=%2Fprofile");
             assertThat(signIn.header("Set-Cookie")).contains("q_session=;");
+        }
+    }
+
+    @Test
+    void aPasswordFromTheSecondOfTheSignInEndsTheSession() throws IOException {
+        try (Holdings held = new Holdings(base)) {
+            Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+            ApiClient session = held.newSession();
+            done(session.get("/v1/me"));
+
+            bean(TestingUserDirectory.class).passwordWasSet(held.sub, before.plusMillis(999));
+
+            assertThat(session.get("/v1/me").status()).isEqualTo(401);
         }
     }
 
