@@ -100,7 +100,7 @@ var RoleAssignment = &engine.Kind{
 	Plan:     onlyOneWhenNew("principal", "email"),
 
 	GuardDestroy:  guardAssignment,
-	ForcesReplace: isRoleChange,
+	ForcesReplace: losesNoSecrets,
 	Remove:        removeAssignment,
 	Attrs: []kind.Attr{
 		id("`ra_…`"),
@@ -110,7 +110,7 @@ var RoleAssignment = &engine.Kind{
 		{Name: "role", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, OneOf: []string{"owner", "admin", "developer", "viewer", "billing"}, Doc: "The role"},
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.ID("proj"), Doc: "Id of the project; without it the role holds in the whole organisation"},
 		{Name: "secrets_on_destroy", Type: kind.String, Mode: kind.Optional, Local: true, OneOf: []string{"revoke", "keep"},
-			Doc: "What destroying a person's last role in its project or organisation does with the credentials, NATS passwords and tokens of service accounts that they were shown. While there are any, that destroy is a plan error unless this was applied before. Changing `role` keeps them"},
+			Doc: "What destroying a person's role does with the credentials, NATS passwords and tokens of service accounts that they were shown. While there are any, that destroy is a plan error unless this was applied before. Lowering `role` to one that makes fewer kinds of secrets counts as a destroy; other changes keep them"},
 		createdAt(),
 		timeouts(),
 	},

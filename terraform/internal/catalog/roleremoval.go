@@ -23,12 +23,15 @@ func secretsChoice(state kind.Values) string {
 	return textOf(state, "secrets_on_destroy")
 }
 
-// isRoleChange tells whether a replacement gives the same principal another role in the same place. That removes nobody, so it
-// must not revoke anything.
-func isRoleChange(state, plan kind.Values) bool {
+// secretsMade orders the roles by the secrets that they can make: none, credentials, or tokens too.
+var secretsMade = map[string]int{"developer": 1, "admin": 2, "owner": 2}
+
+// losesNoSecrets tells whether a replacement gives the same principal, in the same place, a role that can make the same secrets.
+// That must not revoke anything.
+func losesNoSecrets(state, plan kind.Values) bool {
 	email := foldedAddress(textOf(plan, "email"))
 	same := plan["principal"] == state["principal"] || (email != "" && email == foldedAddress(textOf(state, "email")))
-	return same && plan["project"] == state["project"]
+	return same && plan["project"] == state["project"] && secretsMade[textOf(plan, "role")] >= secretsMade[textOf(state, "role")]
 }
 
 func guardAssignment(ctx context.Context, env *engine.Env, state kind.Values) error {

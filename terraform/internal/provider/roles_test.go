@@ -25,17 +25,19 @@ resource "penstock_role_assignment" "r" {
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(role, 1, "viewer", "null")},
 		{Config: f.with(role, 0, "viewer", "null"), PlanOnly: true, ExpectError: undecided},
-		// Another role in the same place removes nobody, whatever the setting says.
+		// A higher role keeps the secrets, whatever the setting says.
 		{Config: f.with(role, 1, "developer", "null")},
+		{Config: f.with(role, 1, "viewer", "null"), ExpectError: undecided},
 		{Config: f.with(role, 1, "developer", `"revoke"`)},
 		{Config: f.with(role, 1, "admin", `"revoke"`)},
-		{Config: f.with(role, 0, "admin", `"revoke"`)},
+		{Config: f.with(role, 1, "viewer", `"revoke"`)},
+		{Config: f.with(role, 0, "viewer", `"revoke"`)},
 	}})
 	var stated []string
 	for _, call := range f.Calls("DELETE", "/role-assignments/") {
 		stated = append(stated, call.Query)
 	}
-	if want := []string{"secrets=keep", "secrets=keep", "secrets=revoke"}; !slices.Equal(stated, want) {
+	if want := []string{"secrets=keep", "secrets=keep", "secrets=revoke", "secrets=revoke"}; !slices.Equal(stated, want) {
 		t.Errorf("got %q, want %q", stated, want)
 	}
 }

@@ -64,7 +64,12 @@ test("a stranger's wrong passwords end no session", async ({ page }) => {
   const { id, email } = await signedIn(page);
   await expect
     .poll(async () => {
-      await requestToken('penstock', { grant_type: 'password', client_id: 'admin-cli', username: email, password: 'x' });
+      await requestToken('penstock', {
+        grant_type: 'password',
+        client_id: 'admin-cli',
+        username: email,
+        password: 'x',
+      });
       return read(`${REALM}/attack-detection/brute-force/users/${id}`);
     })
     .toMatchObject({ disabled: true });

@@ -3407,7 +3407,7 @@ export interface paths {
         };
         /**
          * List the working secrets that your login made
-         * @description Personal tokens, tokens of service accounts, NATS credentials and passwords, and open invitations, in the organisations that admit the session. A new password ends none of them.
+         * @description Personal tokens, tokens of service accounts, NATS credentials and passwords, and open invitations, in the organisations that admit the session. It includes the tokens, credentials and passwords that were made with those tokens. A new password ends none of them.
          */
         get: operations["listOwnSecrets"];
         put?: never;
@@ -3878,7 +3878,7 @@ export interface paths {
         head?: never;
         /**
          * Change a member's role
-         * @description Nobody gives what they do not have, raises themselves, or takes the last owner away (409 last_owner).
+         * @description Nobody gives what they do not have, raises themselves, or takes the last owner away (409 last_owner). `secrets` decides about those of listMemberSecrets with `next_role`.
          */
         patch: operations["updateMember"];
         trace?: never;
@@ -4548,7 +4548,7 @@ export interface paths {
         };
         /**
          * List the working secrets that taking a role away concerns
-         * @description Empty unless it is a person's last role in its project, or in the whole organisation. Then those of listMemberSecrets there that the person's other roles could not make.
+         * @description Those of listMemberSecrets that this role could make and the person's other roles could not. For a last role in its project or organisation, all there that the others could not make.
          */
         get: operations["listRoleAssignmentSecrets"];
         put?: never;
@@ -23052,7 +23052,10 @@ export interface operations {
     };
     updateMember: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Whether to revoke or keep the working credentials, NATS passwords and tokens of service accounts that the person was shown. Required while there are any: 409 secrets_undecided. */
+                secrets?: "revoke" | "keep";
+            };
             header?: {
                 "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
@@ -23087,6 +23090,8 @@ export interface operations {
     listMemberSecrets: {
         parameters: {
             query?: {
+                /** @description Only those that a change to this role concerns. */
+                next_role?: "owner" | "admin" | "developer" | "viewer" | "billing";
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
             };

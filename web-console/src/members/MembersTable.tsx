@@ -1,8 +1,9 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api } from '../api/client';
+import { api, body } from '../api/client';
 import { useRefresh } from '../api/queries';
 import type { Member, Role } from '../api/types';
+import { useQuery } from '../api/use-query';
 import { useOrgHere } from '../frame/here';
 import { exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
@@ -16,6 +17,7 @@ import { Listing } from '../ui/Listing';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
 import { RemoveMemberDialog } from './RemoveMemberDialog';
+import { readSecrets, useSecretsChoice } from './SecretsChoice';
 
 interface Props {
   query: UseQueryResult<Member[]>;
@@ -97,10 +99,24 @@ export function MembersTable({ query, blocked }: Props) {
 }
 
 function RoleDialog({ member, onClose }: { member: Member; onClose: () => void }) {
-  const { org } = useOrgHere();
+  const { org, me } = useOrgHere();
   const refresh = useRefresh();
   const call = useCall();
   const [role, setRole] = useState<Role>(member.role ?? 'viewer');
+  const path = { org: org.id, member: member.id };
+  const secrets = useQuery({
+    queryKey: ['member-secrets', org.id, member.id, role],
+    queryFn: () =>
+      readSecrets(async (page) =>
+        body(
+          await api.GET('/v1/orgs/{org}/members/{member}/secrets', {
+            params: { path, query: { ...page, next_role: role } },
+          }),
+        ),
+      ),
+    gcTime: 0,
+  });
+  const choice = useSecretsChoice(secrets, member.id === me.user.id);
   return (
     <FormDialog
       opened
@@ -108,23 +124,25 @@ function RoleDialog({ member, onClose }: { member: Member; onClose: () => void }
       title={`Role of ${shown(member)}`}
       lead="In the whole organisation; roles in single projects stay."
       act="Change role"
-      blocked={role === member.role ? 'The role is as it was.' : null}
+      blocked={role === member.role ? 'The role is as it was.' : choice.blocked}
       call={call}
       onSubmit={async () => {
         const done = await call.run(async () => {
-          await api.PATCH('/v1/orgs/{org}/members/{member}', {
-            params: { path: { org: org.id, member: member.id }, header: { 'If-Match': member.etag } },
-            body: { role },
-            headers: { 'Content-Type': 'application/merge-patch+json' },
-          });
-          await refresh('members', 'role-assignments', 'principal', 'me');
+          const revoked = await choice.settle((query) =>
+            api.PATCH('/v1/orgs/{org}/members/{member}', {
+              params: { path, query, header: { 'If-Match': member.etag } },
+              body: { role },
+              headers: { 'Content-Type': 'application/merge-patch+json' },
+            }),
+          );
+          await refresh('members', 'role-assignments', 'principal', 'me', 'tokens', 'org-tokens', 'users');
+          noteDone(`${shown(member)} is ${role} now.${revoked}`);
         });
-        if (!done) return;
-        noteDone(`${shown(member)} is ${role} now.`);
-        onClose();
+        if (done) onClose();
       }}
     >
       <Choice label="Role" value={role} onChange={setRole} options={ROLES} help={roleMeans(role)} />
+      {secrets.data?.length ? choice.fields : null}
     </FormDialog>
   );
 }

@@ -149,7 +149,7 @@ export function useSecretsChoice(secrets: UseQueryResult<Secret[]>, own: boolean
     // These go first, so that a failure leaves the person in the list.
     for (const secret of single) await revoke(secret);
     try {
-      await remove(answer ? { secrets: answer === 'revoke' ? 'revoke' : 'keep' } : {});
+      await remove(answer && all.length > 0 ? { secrets: answer === 'revoke' ? 'revoke' : 'keep' } : {});
     } catch (failure) {
       // The person may have made a secret since the list was read.
       void secrets.refetch();

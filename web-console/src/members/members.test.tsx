@@ -106,6 +106,21 @@ it.each([
     .toEqual([expect.stringMatching(`^DELETE .*\\?secrets=${sent}$`)]);
 });
 
+it('lowers no role until it is told what becomes of the secrets that the new role could not make', async () => {
+  const { user, api } = renderApp(`${A}/members`, freightState());
+  await user.click(await screen.findByRole('button', { name: 'Change role of Ruben Aalto' }));
+  const dialog = within(await screen.findByRole('dialog'));
+  await user.click(dialog.getByRole('radio', { name: 'Viewer' }));
+  const question = within(await dialog.findByRole('radiogroup', { name: /shown 3 secrets/ }));
+  expect(dialog.getByRole('button', { name: 'Change role' }).getAttribute('aria-disabled')).toBe('true');
+
+  await user.click(question.getByRole('radio', { name: 'Revoke all' }));
+  await user.click(dialog.getByRole('button', { name: 'Change role' }));
+
+  expect(await screen.findByText(/is viewer now\. 3 secrets revoked/)).toBeTruthy();
+  expect(api.calls).toContainEqual(expect.stringMatching(/^PATCH .*\?secrets=revoke$/));
+});
+
 it('keeps the only owner, and says why', async () => {
   const { user, api } = renderApp(`${A}/members`, freightState());
   const leave = await screen.findByRole('button', { name: 'Leave Meridian Freight' });

@@ -16,7 +16,8 @@ const serviceAccount = (state: TestingState, id: string) =>
 const createToken = ({ state, body, now }: Call, owner: ApiToken['owner']) =>
   withSecret(added(state.access.tokens, makeToken(owner, String(body.name), body, now)));
 
-function memberSecrets({ state, id, now }: Call) {
+function memberSecrets({ state, id, now, query }: Call) {
+  if (query.next_role && !['viewer', 'billing'].includes(query.next_role)) return page([]);
   if (byId(state.access.members, id).name !== 'Ruben Aalto') return page([]);
   const times = {
     project_id: null,

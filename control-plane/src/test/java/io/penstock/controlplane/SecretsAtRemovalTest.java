@@ -3,6 +3,8 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.people.identity.PersonActions;
+import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
@@ -28,6 +30,7 @@ class SecretsAtRemovalTest extends ApiTest {
     enum Removal {
         BY_OWNER,
         LAST_ROLE,
+        DEMOTION,
         LEAVING,
         OWN_DELETION
     }
@@ -71,7 +74,7 @@ class SecretsAtRemovalTest extends ApiTest {
                 .containsExactlyInAnyOrder("file", "word", "deploy");
         assertThat(owner.get(member()).text("role")).isEqualTo("admin");
 
-        assertThat(remove(removal, "keep").status()).isEqualTo(204);
+        assertThat(remove(removal, "keep").status()).isIn(200, 204);
         assertThat(names(member())).hasSize(3);
         assertThat(owner.get(issuance(credential)).body().path("revoke_at").isTextual())
                 .isFalse();
@@ -84,7 +87,7 @@ class SecretsAtRemovalTest extends ApiTest {
     void revokesOnlyThePersonsSecrets(Removal removal) {
         JsonNode owners = issue(owner, Map.of("name", "owners"));
 
-        assertThat(remove(removal, "revoke").status()).isEqualTo(204);
+        assertThat(remove(removal, "revoke").status()).isIn(200, 204);
 
         assertThat(pipeline.get("/v1/principal").status()).isEqualTo(401);
         awaitAllRevoked();
@@ -115,7 +118,8 @@ class SecretsAtRemovalTest extends ApiTest {
         assertThat(names(admin)).containsExactly("deploy");
 
         give("viewer", null);
-        assertThat(owner.delete(admin).status()).isEqualTo(204);
+        assertThat(owner.delete(admin).text("params.secrets")).isEqualTo("1");
+        assertThat(owner.delete(admin + "?secrets=keep").status()).isEqualTo(204);
         String elsewhere = give(
                 "developer",
                 post(owner, org + "/projects", Map.of("name", "other")).text("id"));
@@ -127,8 +131,75 @@ class SecretsAtRemovalTest extends ApiTest {
     }
 
     @Test
+    void aChangeOfRoleConcernsOnlyWhatItStopsThePersonFromMaking() {
+        assertThat(concernedBy("owner")).isEmpty();
+        assertThat(concernedBy("developer")).containsExactly("deploy");
+        assertThat(concernedBy("viewer")).hasSize(3);
+
+        owner.patch(member() + "?secrets=revoke", Map.of("role", "developer"));
+        assertThat(names(member())).containsExactlyInAnyOrder("file", "word");
+
+        remove(Removal.DEMOTION, "keep");
+        assertThat(owner.patch(member(), Map.of("role", "billing")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void anErasureByStaffKeepsThemAndTellsTheOwners() {
+        deleteOwnAccount();
+        String email = person.get("/v1/me").text("user.email");
+
+        String path = Tenant.linkMailedBy(
+                tenant.email(),
+                "GET /v1/orgs/",
+                () -> bean(PersonActions.class).erase(new Principal(personId, person.subject(), email, email)));
+
+        assertThat(path).startsWith(tenant.org());
+        assertThat(names(member())).hasSize(3);
+    }
+
+    @Test
+    void theOwnListFollowsAChainOfTokensUntilSomebodyElseRotatesOne() {
+        String robot =
+                post(owner, org + "/service-accounts", Map.of("name", "robot")).text("id");
+        post(owner, org + "/role-assignments", Map.of("principal_id", robot, "role", "admin"));
+        String tokens = "/v1/service-accounts/" + robot + "/tokens";
+        Answer first = post(person, tokens, Map.of("name", "first", "scopes", List.of("*")));
+        Answer second = post(holder(first), tokens, Map.of("name", "second", "scopes", List.of("*")));
+        Answer turned = rotate(holder(second), second);
+        issue(holder(turned), Map.of("name", "derived"));
+        issue(holder(rotate(owner, first)), Map.of("name", "unrelated"));
+
+        JsonNode listed = person.get("/v1/me/secrets").body().path("data");
+
+        assertThat(listed.findValuesAsText("name"))
+                .containsExactlyInAnyOrder("file", "word", "deploy", "second", "derived");
+        assertThat(listed.findValuesAsText("detail")).contains("ci", "robot, through a token that you made");
+    }
+
+    private ApiClient holder(Answer token) {
+        return ApiClient.withToken(base, token.text("secret"));
+    }
+
+    private static Answer rotate(ApiClient who, Answer token) {
+        Answer rotated = who.post(
+                "/v1/tokens/" + token.text("token.id") + "/actions/rotate",
+                Map.of("overlap", "0s"),
+                "Idempotency-Key",
+                UUID.randomUUID().toString());
+        assertThat(rotated.status()).as("%s", rotated.body()).isBetween(200, 201);
+        return rotated;
+    }
+
+    private List<String> concernedBy(String role) {
+        return owner.get(member() + "/secrets?next_role=" + role)
+                .body()
+                .path("data")
+                .findValuesAsText("name");
+    }
+
+    @Test
     void revokesNothingThatTheCallerMayNotRevoke() {
-        owner.patch(member(), Map.of("role", "viewer"));
+        remove(Removal.DEMOTION, "keep");
 
         assertThat(person.get(member() + "/secrets").body().path("data")).hasSize(3);
         assertThat(remove(Removal.LEAVING, "revoke").code()).isEqualTo("permission_denied");
@@ -143,6 +214,7 @@ class SecretsAtRemovalTest extends ApiTest {
         return switch (removal) {
             case BY_OWNER -> owner.unchecked("DELETE", member() + query, null, Map.of());
             case LAST_ROLE -> owner.delete(role() + query);
+            case DEMOTION -> owner.patch(member() + query, Map.of("role", "viewer"));
             case LEAVING -> person.delete(member() + query);
             case OWN_DELETION -> {
                 deleteOwnAccount();

@@ -39,7 +39,9 @@ class KeycloakSessions implements ProviderSessions {
     private static boolean isEnabled(RealmResource realm, String sub) {
         return realm.users().search("id:" + sub, 0, 1, true).stream()
                 .anyMatch(user -> Boolean.TRUE.equals(user.isEnabled())
-                        || Boolean.TRUE.equals(realm.attackDetection().bruteForceUserStatus(sub).get("disabled")));
+                        || Boolean.TRUE.equals(realm.attackDetection()
+                                .bruteForceUserStatus(sub)
+                                .get("disabled")));
     }
 
     private static Instant passwordSetAt(UserResource user) {

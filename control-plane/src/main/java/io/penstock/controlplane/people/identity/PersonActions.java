@@ -9,12 +9,14 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.StaffHolds;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.tenants.access.SecretsAtRemoval;
 import io.penstock.controlplane.tenants.access.SecretsChoice;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,6 +38,7 @@ public class PersonActions {
     private final Sql sql;
     private final Clock clock;
     private final Sessions sessions;
+    private final SecretsAtRemoval removal;
 
     PersonActions(
             Tenancy tenancy,
@@ -48,7 +51,8 @@ public class PersonActions {
             Audit audit,
             Sql sql,
             Clock clock,
-            Sessions sessions) {
+            Sessions sessions,
+            SecretsAtRemoval removal) {
         this.tenancy = tenancy;
         this.organizations = organizations;
         this.persons = persons;
@@ -60,6 +64,7 @@ public class PersonActions {
         this.sql = sql;
         this.clock = clock;
         this.sessions = sessions;
+        this.removal = removal;
     }
 
     /** Every call reads the person's row, so sessions and personal tokens stop with the commit. */
@@ -143,14 +148,30 @@ public class PersonActions {
     }
 
     public void erase(Principal who) {
-        // Staff must not stop a tenant's applications.
+        List<Organizations.Membership> joined = organizations.memberships(who);
+        // Staff must not stop a tenant's applications, so the owners get the choice.
         delete(who, SecretsChoice.KEEP);
+        joined.forEach(membership -> tenancy.runAs(membership.id(), Actors.STAFF, scope -> tellOfSecrets(scope, who)));
         change(
                 who,
                 () -> true,
                 "Your Penstock login was erased",
                 "Our staff have removed your name, address, memberships and personal API tokens. The sign-in service"
                         + " forgets you in 30 days. Invoices and your organisations' audit logs stay.");
+    }
+
+    private Void tellOfSecrets(Scope scope, Principal erased) {
+        int count = removal.ofMember(scope, erased.userId()).size();
+        if (count > 0) {
+            mails.toOwners(
+                    scope,
+                    "An erased member of your Penstock organisation knows secrets that still work",
+                    ("Our staff have erased the member %s. Of the NATS credentials, passwords and service accounts' tokens"
+                                    + " that they were shown, %d still work. Rotate and revoke them. This call lists"
+                                    + " them:\n\nGET /v1/orgs/%s/members/%s/secrets")
+                            .formatted(erased.email(), count, scope.orgId(), erased.userId()));
+        }
+        return null;
     }
 
     /** Also a person's own deletion. It is refused while one of their organisations is held. */

@@ -15,6 +15,7 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
@@ -29,6 +30,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
 import java.util.Map;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -99,13 +101,27 @@ public class MemberResource {
             description = "NATS credentials and passwords that the person issued, and tokens of service accounts that "
                     + "they made or rotated. Needs audit:read, except for oneself.")
     public Paging.Page<MemberSecrets.MemberSecret> secrets(
-            @PathParam("org") String org, @PathParam("member") String member, @Context UriInfo uri) {
+            @PathParam("org") String org,
+            @PathParam("member") String member,
+            @QueryParam("next_role")
+                    @Doc(
+                            value = "Only those that a change to this role concerns.",
+                            values = {"owner", "admin", "developer", "viewer", "billing"})
+                    String next,
+            @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return paging.slice(
-                window,
-                caller.onOrganization(
-                        org, scope -> secrets.of(unlessSelf(scope, member, Permission.AUDIT_READ), member)),
-                MemberSecrets.MemberSecret::id);
+        Role role = next == null
+                ? null
+                : Role.find(next)
+                        .orElseThrow(() -> ProblemException.invalidQuery(
+                                "next_role", "owner, admin, developer, viewer or billing"));
+        List<MemberSecrets.MemberSecret> found = caller.onOrganization(org, scope -> {
+            unlessSelf(scope, member, Permission.AUDIT_READ);
+            return role == null
+                    ? secrets.of(scope, member)
+                    : removal.ofRoleChange(scope, members.get(scope, member).id(), role);
+        });
+        return paging.slice(window, found, MemberSecrets.MemberSecret::id);
     }
 
     @PATCH
@@ -116,18 +132,28 @@ public class MemberResource {
             id = "updateMember",
             summary = "Change a member's role",
             description = "Nobody gives what they do not have, raises themselves, or takes the last owner away (409"
-                    + " last_owner).")
+                    + " last_owner). `secrets` decides about those of listMemberSecrets with `next_role`.")
     public RestResponse<Members.Member> update(
             @PathParam("org") String org,
             @PathParam("member") String member,
             @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("secrets")
+                    @Doc(
+                            value = SecretsChoice.DOC,
+                            values = {"revoke", "keep"})
+                    String stated,
             Body<MemberPatch> body) {
+        SecretsChoice choice = SecretsChoice.of(stated);
         Role role = RoleAssignmentResource.role(body.read().role());
         return commands.inOrganization(org, scope -> {
-                    Etags.check(ifMatch, members.get(scope, member).etag());
+                    Members.Member before = members.get(scope, member);
+                    Etags.check(ifMatch, before.etag());
+                    List<MemberSecrets.MemberSecret> concerned = removal.ofRoleChange(scope, member, role);
                     roles.replace(scope, member, role);
+                    removal.settle(scope, member, before.email(), concerned, choice);
                     return Outcome.of(members.get(scope, member));
                 })
+                .afterCommit(_ -> tasks.wake())
                 .ok();
     }
 

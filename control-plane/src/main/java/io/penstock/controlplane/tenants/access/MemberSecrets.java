@@ -18,12 +18,35 @@ import java.util.List;
  */
 @Singleton
 public class MemberSecrets {
-    /** A token counts while a secret from before the person's last creation or rotation of it works. */
-    private static final String QUERY = """
+    private static final String SHOWN = """
             with shown as materialized (
               select action, resource, details, time from audit_event
               where org_id = ?1 and actor_id = ?2 and result = 'success'
                 and action in ('credential.issued', 'token.created', 'token.rotated'))
+            """;
+
+    /**
+     * Adds what was made with a token that the person was shown, while that secret of it worked, and so on. A token that
+     * rotates itself ends its secret just before the event is written.
+     */
+    private static final String SHOWN_OR_DERIVED = """
+            with recursive made as materialized (
+              select id, actor_id, token_id, action, resource, details, time from audit_event
+              where org_id = ?1 and result = 'success'
+                and action in ('credential.issued', 'token.created', 'token.rotated')),
+            shown as (
+              select id, action, resource, details, time from made where actor_id = ?2
+              union
+              select m.id, m.action, m.resource, m.details, m.time
+              from shown e join made m on e.resource = '/v1/tokens/' || m.token_id
+              where exists (
+                select from api_token_secret s
+                where s.token_id = m.token_id and s.created_at <= e.time and (s.valid_until is null
+                  or s.valid_until + case when m.resource = e.resource then interval '1 minute' else interval '0' end > m.time)))
+            """;
+
+    /** A token counts while a secret from before the person's last creation or rotation of it works. */
+    private static final String WORKING = """
             select i.id, case i.format when 'password' then 'password' else 'credential' end,
               u.name, a.id, a.name, e.time, i.expires_at, i.last_connected_at, a.project_id
             from shown e join issuance i on i.id = cast(e.details as json) ->> 'issuance_id'
@@ -85,9 +108,18 @@ public class MemberSecrets {
     }
 
     List<MemberSecret> working(Scope scope, String userId) {
+        return working(SHOWN, scope, userId);
+    }
+
+    /** What somebody with the person's login can have got. It includes what applications made with those tokens. */
+    List<MemberSecret> workingOrDerived(Scope scope, String userId) {
+        return working(SHOWN_OR_DERIVED, scope, userId);
+    }
+
+    private List<MemberSecret> working(String events, Scope scope, String userId) {
         return sql
                 .list(
-                        QUERY,
+                        events + WORKING,
                         row -> new MemberSecret(
                                 row.getString(1),
                                 row.getString(2),

@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What was made with a person's login and outlives a new password. */
 @Path("/v1/me/secrets")
@@ -86,7 +88,8 @@ public class OwnSecretsResource {
             id = "listOwnSecrets",
             summary = "List the working secrets that your login made",
             description = "Personal tokens, tokens of service accounts, NATS credentials and passwords, and open "
-                    + "invitations, in the organisations that admit the session. A new password ends none of them.")
+                    + "invitations, in the organisations that admit the session. It includes the tokens, credentials and "
+                    + "passwords that were made with those tokens. A new password ends none of them.")
     public Paging.Page<OwnSecret> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
         Principal who = request.principal();
@@ -102,9 +105,12 @@ public class OwnSecretsResource {
         String person = scope.principal().userId();
         Instant now = clock.instant();
         List<OwnSecret> found = new ArrayList<>();
-        for (MemberSecrets.MemberSecret one : shown.of(scope, person)) {
-            found.add(new OwnSecret(
-                    one.id(), one.kind(), one.name(), org, one.parentName(), one.shownAt(), one.lastUsedAt()));
+        Set<String> direct = shown.working(scope, person).stream()
+                .map(MemberSecrets.MemberSecret::id)
+                .collect(Collectors.toSet());
+        for (MemberSecrets.MemberSecret one : shown.workingOrDerived(scope, person)) {
+            String detail = one.parentName() + (direct.contains(one.id()) ? "" : ", through a token that you made");
+            found.add(new OwnSecret(one.id(), one.kind(), one.name(), org, detail, one.shownAt(), one.lastUsedAt()));
         }
         found.addAll(sql.list(
                 "select t.id, t.name, max(s.created_at), t.last_used_at from api_token t join api_token_secret s on s.token_id = t.id"

@@ -182,8 +182,8 @@ public class RoleAssignmentResource {
             id = "listRoleAssignmentSecrets",
             summary = "List the working secrets that taking a role away concerns",
             description =
-                    "Empty unless it is a person's last role in its project, or in the whole organisation. Then those "
-                            + "of listMemberSecrets there that the person's other roles could not make.")
+                    "Those of listMemberSecrets that this role could make and the person's other roles could not. For a "
+                            + "last role in its project or organisation, all there that the others could not make.")
     public Paging.Page<MemberSecrets.MemberSecret> secrets(@PathParam("assignment") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return paging.slice(

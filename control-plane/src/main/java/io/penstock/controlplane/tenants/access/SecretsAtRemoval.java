@@ -4,17 +4,21 @@ import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Rights;
+import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.tenants.access.MemberSecrets.MemberSecret;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Revokes or keeps the secrets that a removed person was shown. Applications may use them, so neither is a default.
+ * Revokes or keeps the secrets that a removed or demoted person was shown. Applications may use them, so neither is a default.
  * Every method runs in its caller's transaction.
  */
 @Singleton
@@ -49,25 +53,41 @@ public class SecretsAtRemoval {
     }
 
     /**
-     * The secrets that taking this role concerns. A person's last role in a project, or in the whole organisation, concerns
-     * the secrets there that their other roles could not make.
+     * The secrets that taking this role concerns: those that the person could not make any more. A last role in a project,
+     * or in the whole organisation, also concerns those that an earlier change of role kept there.
      */
     List<MemberSecret> ofRole(Scope scope, RoleAssignmentEntity role) {
         if (!Principal.Kind.USER.code().equals(role.principalKind)) {
             return List.of();
         }
-        List<Rights.Given> others = assignments.of(scope.orgId(), role.principalId).stream()
-                .filter(other -> !other.id.equals(role.id))
-                .map(other -> new Rights.Given(other.role(), other.projectId))
-                .toList();
-        if (others.stream().anyMatch(other -> Objects.equals(other.projectId(), role.projectId))) {
-            return List.of();
-        }
-        Rights left = Rights.of(others);
-        return shown.working(scope, role.principalId).stream()
+        List<Rights.Given> others = given(scope, role.principalId, other -> !other.id.equals(role.id));
+        boolean last = others.stream().noneMatch(other -> Objects.equals(other.projectId(), role.projectId));
+        return beyond(Rights.of(others), scope, role.principalId)
                 .filter(secret -> role.projectId == null || role.projectId.equals(secret.projectId()))
-                .filter(secret -> !left.allows(managedBy(secret), secret.projectId()))
+                .filter(secret -> last || role.role().allows(managedBy(secret)))
                 .toList();
+    }
+
+    /** The secrets that the person can make, but could not with {@code next} as their role in the whole organisation. */
+    List<MemberSecret> ofRoleChange(Scope scope, String userId, Role next) {
+        Rights present = assignments.rights(scope.orgId(), userId);
+        List<Rights.Given> after = new ArrayList<>(given(scope, userId, role -> role.projectId != null));
+        after.add(new Rights.Given(next, null));
+        return beyond(Rights.of(after), scope, userId)
+                .filter(secret -> present.allows(managedBy(secret), secret.projectId()))
+                .toList();
+    }
+
+    private List<Rights.Given> given(Scope scope, String userId, Predicate<RoleAssignmentEntity> stays) {
+        return assignments.of(scope.orgId(), userId).stream()
+                .filter(stays)
+                .map(role -> new Rights.Given(role.role(), role.projectId))
+                .toList();
+    }
+
+    private Stream<MemberSecret> beyond(Rights left, Scope scope, String userId) {
+        return shown.working(scope, userId).stream()
+                .filter(secret -> !left.allows(managedBy(secret), secret.projectId()));
     }
 
     /** Refuses with 409 if there are secrets but no choice. */

@@ -18,7 +18,8 @@ class PacedChecksTest {
         PacedChecks checks = new PacedChecks(Thread::startVirtualThread, nanos::get, Duration.ofDays(1));
 
         for (int call = 0; call < 1_000; call++) {
-            assertThat(checks.holds("flood", "session " + call, () -> answer(true))).isTrue();
+            assertThat(checks.holds("flood", "session " + call, () -> answer(true)))
+                    .isTrue();
         }
 
         assertThat(asked).hasValue(PacedChecks.BURST);
