@@ -171,7 +171,12 @@ public final class Publisher {
 
     /** Returns the number of receivers. */
     public int route(Envelope message) {
-        return router.route(message);
+        int refused = router.importsRefused();
+        int receivers = router.route(message);
+        if (router.importsRefused() != refused) {
+            refuse(message, ErrorText.tooManyImports(message.subject(), Router.MAX_IMPORTS_PASSED));
+        }
+        return receivers;
     }
 
     /** Counts a message that reached nobody, unless it is an API call or a late reply. */

@@ -378,7 +378,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     @Override
     public void stopped(ClosedReason reason) {
         session.stop(reason);
-        interest.clear();
+        interest.clear(lane::nextTurn);
         pings.close();
         flows.close();
         LOG.info("{}:{} - rid:{} - Router connection closed: {}", host, port, id, reason.text());

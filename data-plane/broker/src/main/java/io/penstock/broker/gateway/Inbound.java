@@ -200,7 +200,7 @@ final class Inbound extends GatewayConnection {
     @Override
     public void stopped(ClosedReason reason) {
         if (interest != null) {
-            interest.clear();
+            interest.clear(lane::nextTurn);
         }
         super.stopped(reason);
     }

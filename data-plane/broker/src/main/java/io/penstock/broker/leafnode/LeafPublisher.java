@@ -47,7 +47,6 @@ final class LeafPublisher {
     /** The dots of an acknowledgement subject before its last token; names before them may hold an {@code @}. */
     private static final int ACK_DOTS = 8;
 
-    private static final int MAX_QUEUES = 1024;
     private static final int HEADER_BYTES_PER_WORK_UNIT = 128;
 
     private final LeafConnection link;
@@ -116,8 +115,7 @@ final class LeafPublisher {
         counters.metered.received(size);
         // Routes have the same bound on a line as this link, and add an account and a cluster to it.
         if (parser.subjectLength() + parser.replyLength()
-                        > 2L * link.context.options().maxControlLine()
-                || parser.queueCount() > MAX_QUEUES) {
+                > 2L * link.context.options().maxControlLine()) {
             link.fail(ClosedReason.MAX_CONTROL_LINE_EXCEEDED, ErrorText.CONTROL_LINE);
             return;
         }

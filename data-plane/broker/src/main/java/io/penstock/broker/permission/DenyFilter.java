@@ -31,6 +31,11 @@ public final class DenyFilter {
             }
             return (T) known.computeIfAbsent(Map.entry(list, subject), _ -> list.apply(subject));
         }
+
+        /** How often a list has been read. */
+        int reads() {
+            return known == null ? 0 : known.size();
+        }
     }
 
     /** @param denied a pure and quick function of a literal subject */

@@ -1,5 +1,7 @@
 package io.penstock.broker.permission;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.StreamSubjects;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +17,7 @@ public final class HeaderRights {
     private static final String ROLLUP = "Nats-Rollup";
     private static final List<String> CHECKED = List.of("Nats-Schedule-Target", "Nats-Scheduler", SOURCE, ROLLUP);
 
-    /** Each such header is held against a whole permission list. A stream reads only the first of a name. */
+    /** Each different target or source is held against a whole permission list. A stream reads only the first of a name. */
     static final int MAX_CHECKED = 8;
 
     /** Beyond so many comparisons of a stream's subjects with permissions, a roll-up of all needs the right to purge. */
@@ -37,7 +39,7 @@ public final class HeaderRights {
 
     /** Returns the name of a header that the rights do not cover, or null. */
     public static String denied(String headers, StreamSubjects stream, PublishRights publish, PublishRights subscribe) {
-        int checked = 0;
+        Set<String> checked = new HashSet<>();
         boolean mayRollUp = false;
         for (int at = 0, end; at < headers.length(); at = end + 2) {
             end = headers.indexOf("\r\n", at);
@@ -51,7 +53,10 @@ public final class HeaderRights {
                 continue;
             }
             String value = headers.substring(from, end);
-            boolean allowed = ++checked <= MAX_CHECKED
+            if (!name.equals(ROLLUP) && !checked.add(name + ":" + value)) {
+                continue;
+            }
+            boolean allowed = checked.size() <= MAX_CHECKED
                     && switch (name) {
                         case SOURCE -> subscribe.allows(value);
                         case ROLLUP -> {

@@ -48,6 +48,10 @@ public final class Permissions {
     private final boolean device;
     private final boolean calloutService;
     private final boolean allowsQueues;
+
+    /** The places in {@link #subscribeAllow} of the entries that name queues. */
+    private final BitSet queueAllowances;
+
     private final boolean deniesQueues;
     private final boolean ownInboxes;
     private final boolean hidesInboxes;
@@ -56,10 +60,14 @@ public final class Permissions {
 
     // Subscriptions share these, so that a message reads each list once however many of them it matches.
     private final DenyFilter plainDenials = DenyFilter.shared(this::withholds);
-    private final DenyFilter unnamedInternals = DenyFilter.shared(subject -> isUnnamedInternal(subject, null));
+    private final DenyFilter unnamedInternals = DenyFilter.shared(this::isUnnamedInternal);
     private final DenyFilter foreignInboxes = DenyFilter.shared(subject -> isForeignInbox(">", subject, null));
     private final DenyFilter forbidden = DenyFilter.shared(subject -> !canSubscribe(subject, null));
     private final Function<String, BitSet> denialsOfSubject = this::denialsMatching;
+    private final Function<String, BitSet> denialsCovering =
+            subject -> denials(entry -> Subjects.isSubset(subject, entry.subject()));
+    private final Function<String, BitSet> allowancesOfSubject = subject -> allowances(subject, isNarrowed(subject));
+    private final Function<String, BitSet> allowancesOfInbox = subject -> allowances(subject, true);
 
     /** @param responses null when replies get no leave of their own */
     public Permissions(SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses) {
@@ -90,7 +98,8 @@ public final class Permissions {
                         .map(PatternEntry::subject)
                         .toList());
         this.work = (int) (sum(ENTRY_CHARS) / CHARS_PER_WORK_UNIT);
-        this.allowsQueues = subscribeAllow.stream().anyMatch(entry -> entry.queue() != null);
+        this.queueAllowances = places(subscribeAllow, entry -> entry.queue() != null);
+        this.allowsQueues = !queueAllowances.isEmpty();
         this.deniesQueues = subscribeDeny.stream().anyMatch(entry -> entry.queue() != null);
         this.ownInboxes = subscribe.allow().contains(PresetMarks.OWN_INBOXES);
         this.hidesInboxes = ownInboxes
@@ -229,16 +238,39 @@ public final class Permissions {
 
     private DenyFilter foreignInboxes(String pattern, String queue) {
         return queue != null && allowsQueues
-                ? new DenyFilter(subject -> isForeignInbox(pattern, subject, queue))
+                ? notAllowed(queue, allowancesOfInbox, subject -> isInbox(subject) && !Inboxes.isSingle(pattern))
                 : foreignInboxes;
     }
 
     /** Keeps back every subject that may not be subscribed to, for a pattern that was not judged as a whole. */
     public DenyFilter forbiddenSubjects(String pattern, String queue) {
-        DenyFilter listed = queue != null && (allowsQueues || deniesQueues)
-                ? new DenyFilter(subject -> !canSubscribe(subject, queue))
-                : forbidden;
+        DenyFilter listed = queue != null && (allowsQueues || deniesQueues) ? forbiddenIn(queue) : forbidden;
         return ownInboxes && !Inboxes.isSingle(pattern) ? listed.or(foreignInboxes(pattern, queue)) : listed;
+    }
+
+    private DenyFilter forbiddenIn(String queue) {
+        BitSet ofQueue = denials(entry -> entry.concerns(queue));
+        DenyFilter denied = new DenyFilter((subject, answers) ->
+                !isOwnCallout(subject) && answers.of(denialsCovering, subject).intersects(ofQueue));
+        return subscribeAllow.isEmpty()
+                ? denied
+                : denied.or(notAllowed(queue, allowancesOfSubject, subject -> !isOwnCallout(subject)));
+    }
+
+    /** Keeps back those {@code concerned} subjects that {@link #isAllowed} refuses in this queue group. */
+    private DenyFilter notAllowed(String queue, Function<String, BitSet> allowances, Predicate<String> concerned) {
+        BitSet ofQueue = places(subscribeAllow, entry -> entry.queue() != null && entry.matchesQueue(queue));
+        return new DenyFilter((subject, answers) -> {
+            if (!concerned.test(subject)) {
+                return false;
+            }
+            BitSet covering = answers.of(allowances, subject);
+            return covering.intersects(queueAllowances) ? !covering.intersects(ofQueue) : covering.isEmpty();
+        });
+    }
+
+    private BitSet allowances(String subject, boolean narrowed) {
+        return places(subscribeAllow, entry -> allows(entry, subject, narrowed));
     }
 
     private DenyFilter forDevice(DenyFilter listed, String pattern, String queue) {
@@ -246,13 +278,13 @@ public final class Permissions {
             return listed;
         }
         DenyFilter internals = queue != null && allowsQueues
-                ? new DenyFilter(subject -> isUnnamedInternal(subject, queue))
+                ? notAllowed(queue, allowancesOfSubject, Permissions::isInternal)
                 : unnamedInternals;
         return internals.or(listed);
     }
 
-    private boolean isUnnamedInternal(String subject, String queue) {
-        return isInternal(subject) && !isAllowed(subject, queue);
+    private boolean isUnnamedInternal(String subject) {
+        return isInternal(subject) && !isAllowed(subject, null);
     }
 
     /** Whether the subject is an inbox that a subscription to this pattern must not get, although one that names it may. */
@@ -287,9 +319,13 @@ public final class Permissions {
     }
 
     private BitSet denials(Predicate<PatternEntry> test) {
+        return places(subscribeDeny, test);
+    }
+
+    private static BitSet places(List<PatternEntry> entries, Predicate<PatternEntry> test) {
         BitSet found = new BitSet();
-        for (int i = 0; i < subscribeDeny.size(); i++) {
-            found.set(i, test.test(subscribeDeny.get(i)));
+        for (int i = 0; i < entries.size(); i++) {
+            found.set(i, test.test(entries.get(i)));
         }
         return found;
     }
@@ -310,7 +346,18 @@ public final class Permissions {
     }
 
     private boolean isAllowed(String pattern, String queue) {
-        return isAllowed(pattern, queue, ownInboxes && isInbox(pattern) && !Inboxes.isSingle(pattern));
+        return isAllowed(pattern, queue, isNarrowed(pattern));
+    }
+
+    private boolean isNarrowed(String pattern) {
+        return ownInboxes && isInbox(pattern) && !Inboxes.isSingle(pattern);
+    }
+
+    private boolean allows(PatternEntry entry, String pattern, boolean narrowed) {
+        boolean mustBeNamed = narrowed || (device && isInternal(pattern));
+        return Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())
+                && !(mustBeNamed && startsWithWildcard(entry.subject()))
+                && !(narrowed && entry.queue() == null && entry.subject().equals(PresetMarks.SHARED_INBOX));
     }
 
     /** @param narrowed whether the entries that cover every client's inbox do not count */
@@ -321,11 +368,8 @@ public final class Permissions {
         boolean plain = false;
         boolean queueNamed = false;
         boolean queueMatches = false;
-        boolean mustBeNamed = narrowed || (device && isInternal(pattern));
         for (PatternEntry entry : subscribeAllow) {
-            if (!Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())
-                    || (mustBeNamed && startsWithWildcard(entry.subject()))
-                    || (narrowed && entry.queue() == null && entry.subject().equals(PresetMarks.SHARED_INBOX))) {
+            if (!allows(entry, pattern, narrowed)) {
                 continue;
             }
             if (entry.queue() == null) {

@@ -1,5 +1,10 @@
 package io.penstock.broker.remote;
 
+import java.util.concurrent.Executor;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Comparator;
 import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
@@ -32,6 +37,9 @@ public final class RemoteInterest {
 
     /** Longer patterns are not shared, which bounds what the slots keep after their subscriptions have ended. */
     private static final int SHARED_PATTERN_CHARS = 64;
+
+    /** More than a client's turn would hold, because messages for a lost node are lost until its interest is gone. */
+    static final int REMOVED_IN_A_TURN = 5_000;
 
     private final LocalRegistry registry;
     private final Supplier<RoutePermissions> permissions;
@@ -144,12 +152,36 @@ public final class RemoteInterest {
         }
     }
 
-    public void clear() {
-        byAccount.values().forEach(subs -> subs.values().forEach(SubscriptionEntry::remove));
-        byAccount.forEach(this::reportLostLeaders);
+    /**
+     * Forgets everything at once. The subscriptions leave their graphs in slices, those of small accounts first.
+     *
+     * @param nextTurn runs a task on the loop after its other work
+     */
+    public void clear(Executor nextTurn) {
+        Deque<Leaving> accounts = byAccount.entrySet().stream()
+                .sorted(Comparator.comparingInt(account -> account.getValue().size()))
+                .map(account -> new Leaving(account.getKey(), account.getValue(), account.getValue().values().iterator()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
         byAccount.clear();
         refused.clear();
         count.set(0);
+        removeSlice(accounts, nextTurn);
+    }
+
+    private record Leaving(String account, Map<Interest, SubscriptionEntry> subs, Iterator<SubscriptionEntry> left) {}
+
+    private void removeSlice(Deque<Leaving> accounts, Executor nextTurn) {
+        for (int i = 0; i < REMOVED_IN_A_TURN && !accounts.isEmpty(); i++) {
+            Leaving first = accounts.getFirst();
+            if (first.left.hasNext()) {
+                first.left.next().remove();
+            } else {
+                reportLostLeaders(accounts.removeFirst().account, first.subs);
+            }
+        }
+        if (!accounts.isEmpty()) {
+            nextTurn.execute(() -> removeSlice(accounts, nextTurn));
+        }
     }
 
     private void reportLostLeaders(String name, Map<Interest, SubscriptionEntry> subs) {

@@ -1,5 +1,6 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
@@ -22,12 +23,14 @@ public final class Router {
     private static final int HANDLER_WORK = 16;
 
     /** The service imports that one message may pass on all its paths, which multiply where imports overlap. */
-    private static final int MAX_IMPORTS_PASSED = 1_000;
+    public static final int MAX_IMPORTS_PASSED = 1_000;
 
     /** An import copies the headers and repeats the deliveries, so each of these amounts counts as one more. */
     private static final int HEADER_BYTES_PER_IMPORT = 4096;
 
     private static final int RECEIVERS_PER_IMPORT = 256;
+
+    private static final long WARNING_INTERVAL_NANOS = 60_000_000_000L;
 
     private final Lane lane;
     private final String serverName;
@@ -38,6 +41,8 @@ public final class Router {
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
     private int depth;
     private int importsPassed;
+    private int importsRefused;
+    private long nextWarning = System.nanoTime();
     private int withheld;
 
     Router(Lane lane, String serverName, Routers all) {
@@ -83,6 +88,11 @@ public final class Router {
     /** A running count of the deliveries that were kept from a receiver. */
     public int withheld() {
         return withheld;
+    }
+
+    /** A running count of the service imports that a message did not pass because of {@link #MAX_IMPORTS_PASSED}. */
+    public int importsRefused() {
+        return importsRefused;
     }
 
     void countWithheld() {
@@ -467,13 +477,27 @@ public final class Router {
 
     private int passImport(MessageTarget function, Envelope message) {
         if (importsPassed >= MAX_IMPORTS_PASSED) {
-            countWithheld();
+            refuseImport();
             return 0;
         }
         importsPassed += 1 + message.headersLength() / HEADER_BYTES_PER_IMPORT;
         int reached = function.deliver(message);
         importsPassed += reached / RECEIVERS_PER_IMPORT;
         return reached;
+    }
+
+    /** A client is told by its publisher. The log is for senders that nobody can tell, such as a leaf node's clients. */
+    private void refuseImport() {
+        countWithheld();
+        importsRefused++;
+        long now = System.nanoTime();
+        if (now - nextWarning >= 0) {
+            nextWarning = now + WARNING_INTERVAL_NANOS;
+            LOG.warn(
+                    "account {}: {}",
+                    envelopes[0].account().name(),
+                    ErrorText.tooManyImports(envelopes[0].route(), MAX_IMPORTS_PASSED));
+        }
     }
 
     private int call(SubscriptionEntry sub, SubscriptionTarget.Handler target, Envelope message) {

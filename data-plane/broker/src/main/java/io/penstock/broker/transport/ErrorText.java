@@ -70,6 +70,11 @@ public final class ErrorText {
                 + Content.MAX_HEADER_BYTES;
     }
 
+    public static String tooManyImports(String subject, int limit) {
+        return publishDenied(subject) + ": it has passed the limit of " + limit
+                + " service imports, and further ones do not get it";
+    }
+
     public static String mappedTooLong(String subject, int bytes) {
         return publishDenied(subject) + ": its mapping gives a subject of " + bytes + " bytes, and the limit is "
                 + SubjectMappings.MAX_RESULT_BYTES;

@@ -249,4 +249,15 @@ class LeafLinkTest {
         leaf.send("CONNECT {\"user\":\"a\",\"version\":\"" + version + "\"}\r\n");
         assertThat(leaf.line()).contains(answer);
     }
+
+    @Test
+    void aMessageForThousandsOfQueueGroupsKeepsItsLink() throws Exception {
+        RawClient client = hub.client(0, "a", "other");
+        client.exchange("SUB x q1999 9\r\n");
+        RawClient leaf = leaf("'headers':true");
+
+        sendAndEnd(leaf, "LMSG x | " + String.join(" ", IntStream.range(0, 2_000).mapToObj(i -> "q" + i).toList()) + " 0\r\n\r\n");
+
+        assertThat(messages(client)).containsExactly("MSG x 9 0");
+    }
 }

@@ -1,5 +1,7 @@
 package io.penstock.broker.permission;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.PublishRights;
@@ -33,9 +35,16 @@ class HeaderRightsTest {
     @ParameterizedTest
     @CsvSource({"8,", "9, Nats-Scheduler", "10000, Nats-Scheduler"})
     void onlySoManyHeadersAreHeldAgainstTheLists(int lines, String denied) {
-        String headers = "NATS/1.0\r\n" + "Nats-Scheduler: a\r\n".repeat(lines) + "\r\n";
+        String headers = IntStream.range(0, lines).mapToObj(i -> "Nats-Scheduler: a" + i + "\r\n").collect(Collectors.joining("", "NATS/1.0\r\n", "\r\n"));
         assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL))
                 .isEqualTo(denied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Nats-Scheduler: a", "Nats-Rollup: sub", "Nats-Rollup: all"})
+    void aStoredMessageThatRepeatsAHeaderCanBePublishedAgain(String line) {
+        String headers = "NATS/1.0\r\n" + (line + "\r\n").repeat(3_000) + "\r\n";
+        assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL)).isNull();
     }
 
     @ParameterizedTest

@@ -1,5 +1,14 @@
 package io.penstock.broker.remote;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.lang.reflect.Proxy;
+import io.penstock.broker.routing.SubscriptionTarget;
+import io.penstock.broker.routing.RemoteServer;
+import io.penstock.broker.routing.Interest;
+import io.penstock.broker.route.RoutePermissions;
+import io.penstock.broker.account.LocalRegistry;
 import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +47,40 @@ class RemoteInterestTest {
                     .extracting(RouteInterest::account)
                     .doesNotContain("A0")
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aLostNodesInterestGoesInTurnsAndThatOfSmallAccountsFirst() throws Exception {
+        try (TestingBroker node = TestingBroker.start(AuthConfig.OPEN)) {
+            LocalRegistry registry = (LocalRegistry) node.broker().accounts();
+            AtomicInteger held = new AtomicInteger();
+            RemoteServer server = (RemoteServer) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {RemoteServer.class},
+                    (self, method, arguments) -> switch (method.getName()) {
+                        case "countInterest" -> held.addAndGet((int) arguments[0]);
+                        case "hashCode" -> 0;
+                        case "equals" -> self == arguments[0];
+                        default -> throw new UnsupportedOperationException(method.getName());
+                    });
+            RemoteInterest interest = new RemoteInterest(
+                    registry, () -> RoutePermissions.ALL, _ -> new SubscriptionTarget.Remote(server, null, false));
+            int many = 3 * RemoteInterest.REMOVED_IN_A_TURN;
+            for (int i = 0; i < many; i++) {
+                interest.set(new Interest("A", "s." + i, null, null, null), 1);
+            }
+            interest.set(new Interest("B", "s", null, null, null), 1);
+            Deque<Runnable> turns = new ArrayDeque<>();
+
+            interest.clear(turns::add);
+
+            assertThat(registry.find("B").hasInterest("s")).isFalse();
+            assertThat(held).hasValueGreaterThan(many - RemoteInterest.REMOVED_IN_A_TURN);
+            while (!turns.isEmpty()) {
+                turns.remove().run();
+            }
+            assertThat(held).hasValue(0);
         }
     }
 

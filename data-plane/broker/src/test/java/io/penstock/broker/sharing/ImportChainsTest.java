@@ -1,5 +1,9 @@
 package io.penstock.broker.sharing;
 
+import java.util.stream.Stream;
+import java.time.Duration;
+import io.penstock.testkit.WireClient;
+import io.penstock.broker.auth.UserConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +45,7 @@ class ImportChainsTest {
             accounts.add(new AccountConfig(
                     "A" + i,
                     null,
-                    List.of(),
+                    List.of(new UserConfig("A" + i, "p", null, null, List.of(), false)),
                     List.of(all),
                     imports,
                     List.of(),
@@ -72,5 +76,17 @@ class ImportChainsTest {
     @Test
     void aLongCycleIsFound() {
         assertThatThrownBy(() -> broker = TestingBroker.start(chain(14, true))).hasMessageContaining("cycle");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, PONG", "4, limit of 1000 service imports"})
+    void aClientIsToldOfTheImportsThatItsMessageDidNotPass(int hops, String answer) throws Exception {
+        broker = TestingBroker.start(chain(hops, false));
+        try (WireClient client = new WireClient(broker.port())) {
+            client.send("CONNECT {\"verbose\":false,\"user\":\"A0\",\"pass\":\"p\"}\r\nPUB x.x.x 0\r\n\r\nPING\r\n");
+
+            assertThat(Stream.generate(() -> client.read(Duration.ofMinutes(1))).filter(line -> !line.startsWith("INFO")).findFirst().orElseThrow())
+                    .contains(answer);
+        }
     }
 }
