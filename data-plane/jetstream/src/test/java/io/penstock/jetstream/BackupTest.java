@@ -18,6 +18,8 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -213,5 +215,26 @@ class BackupTest {
         api("STREAM.CREATE.S", "{'name':'S'}");
         assertThat(error(send(subject, backup))).isEqualTo(10130);
         assertThat(api("STREAM.INFO.S", "").at("/state/messages").asInt(-1)).isZero();
+    }
+
+    @Test
+    void onlyATenantsOwnBackupHasBoundsOnItsLists() throws InterruptedException {
+        byte[] backup = backUp("");
+        String config = IntStream.range(0, 20_000)
+                .mapToObj(i -> "'s." + i + "x".repeat(220) + "'")
+                .collect(Collectors.joining(",", "'name':'S','subjects':['S',", "]"));
+
+        assertThat(send(beginRestore(config), backup).at("/config/subjects")).hasSize(20_001);
+
+        api("STREAM.DELETE.S", "");
+        server.accounts.accountEnabled(
+                "A",
+                server.client,
+                new JetStreamLimits(1, -1, -1, -1, -1, -1, -1, false, Map.of()).withPolicy(1, true));
+        server.jetStream.sums();
+        assertThat(api("STREAM.RESTORE.S", "{'config':{" + config + "},'state':{}}")
+                        .at("/error/description")
+                        .asText())
+                .contains("maximum allowed is 4194304 bytes");
     }
 }

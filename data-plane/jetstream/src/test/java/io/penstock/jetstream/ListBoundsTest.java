@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.penstock.broker.mqtt.port.Result;
+import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.jetstream.config.ListBound;
 import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.StreamConfigRules;
@@ -240,12 +242,8 @@ class ListBoundsTest {
     }
 
     private static boolean readsRequest(JavaCodeUnit unit) {
-        Set<String> readers = Set.of(
-                "JetStreamJson.read",
-                "JetStreamJson.readOne",
-                "JetStreamJson.readBackup",
-                "Calls.optional",
-                "RequestBodies.optional");
+        Set<String> readers =
+                Set.of("JetStreamJson.read", "JetStreamJson.readOne", "Calls.optional", "RequestBodies.optional");
         return unit.getMethodCallsFromSelf().stream()
                 .anyMatch(call -> readers.contains(call.getTargetOwner().getSimpleName() + "." + call.getName()));
     }
@@ -342,6 +340,19 @@ class ListBoundsTest {
                 () -> assertThat(refusal(node.publish("s.key7", "x", schedule))).isEmpty());
 
         assertThat(scheduled - plain).isLessThan(SUBJECTS / 10);
+    }
+
+    @Test
+    void veryManySourcesConnectAfterTheTurnThatCreatesThem() {
+        TestingSimNode node = node();
+        node.publish("s.key250", "x");
+
+        node.create("T", "'sources':[" + join(251, i -> "{'name':'S','filter_subject':'s.key" + i + "'}") + "]");
+        assertThat(node.stream("S").machine().consumerTable().byFilter().isEmpty())
+                .isTrue();
+
+        node.loop.advance(750_000_000L);
+        assertThat(node.payloads("T")).containsExactly("x");
     }
 
     @Test
@@ -454,6 +465,10 @@ class ListBoundsTest {
         assertThat(node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "").subject()).isEqualTo("s.key19999");
         assertThat(refusal(putFilters(node, "S", "c", 2 * FILTERS, i -> "s.other" + i)))
                 .contains("too many filter subjects");
+        assertThat(refusal(putFilters(node, "S", "c", 2 * FILTERS - 1, i -> "s.key" + (2 * FILTERS - 1 - i))))
+                .as("fewer, and in another order")
+                .isEmpty();
+        assertThat(refusal(putFilters(node, "S", "c", 2, _ -> "s.key1"))).contains("overlap");
     }
 
     @Test
@@ -469,9 +484,67 @@ class ListBoundsTest {
         assertThat(rules.checkUpdate(stored, stored.toBuilder().maxMsgs(5).build())
                         .subjects())
                 .hasSize(4 * SUBJECTS);
-        assertThatThrownBy(() -> rules.checkUpdate(stored, config.apply(2 * SUBJECTS)))
+        assertThat(rules.checkUpdate(stored, config.apply(2 * SUBJECTS)).subjects())
+                .hasSize(2 * SUBJECTS);
+        assertThatThrownBy(() -> rules.checkUpdate(config.apply(2 * SUBJECTS), config.apply(3 * SUBJECTS)))
                 .hasMessageContaining("too many subjects");
         assertThatThrownBy(() -> rules.check(config.apply(4 * SUBJECTS + 1), null, ListRules.BACKUP))
                 .hasMessageContaining("too many subjects");
+    }
+
+    @Test
+    void createsThatComeAtOnceShareTheBoundOnPositionsOfWildcards() {
+        TestingSimNode node = node();
+        TestingSimNode.Inbox answers = node.inbox();
+        for (int c = 0; c < 8; c++) {
+            int first = 256 + c * ListRules.LAYOUTS;
+            String filters = texts(
+                    ListRules.LAYOUTS,
+                    i -> "s."
+                            + Integer.toBinaryString(first + i)
+                                    .replace("0", "a.")
+                                    .replace("1", "*.") + "z" + i);
+            node.send(
+                    "$JS.API.CONSUMER.CREATE.S.c" + c,
+                    answers.subject,
+                    "{\"stream_name\":\"S\",\"config\":{\"filter_subjects\":" + filters + "}}");
+        }
+        node.loop.runAll();
+
+        assertThat(answers.messages)
+                .hasSize(8)
+                .filteredOn(answer -> answer.payload().contains("maximum allowed is 128"))
+                .hasSize(4);
+        assertThat(node.stream("S").machine().consumerTable().byFilter().layouts())
+                .hasSize(128);
+    }
+
+    @Test
+    void mqttSessionsShareABoundOnPositionsOfWildcards() {
+        TestingSimNode node = new TestingSimNode().start();
+        TestingAttachment device = new TestingAttachment(node.hosts, node.loop::advance, "device");
+        IntFunction<String> filter =
+                i -> "t/" + Integer.toBinaryString(i | 256).replace("0", "a/").replace("1", "+/") + "z";
+        List<Result<Long>> answers = new ArrayList<>();
+        for (int first : List.of(0, 64, 128)) {
+            device.session.subscribe(
+                    IntStream.range(first, first + 64)
+                            .mapToObj(i -> new TopicSubscription(filter.apply(i), 1, false, false, 0))
+                            .toList(),
+                    answers::add);
+        }
+        device.await(() -> answers.size() == 3);
+        BiFunction<String, Integer, Result<Long>> subscribe = (topic, qos) -> device.result(
+                done -> device.session.subscribe(List.of(new TopicSubscription(topic, qos, false, false, 0)), done));
+
+        assertThat(answers)
+                .filteredOn(Result.Failed.class::isInstance)
+                .singleElement()
+                .asString()
+                .contains("at most 128 different positions");
+        assertThat(subscribe.apply(filter.apply(200), 1)).isInstanceOf(Result.Failed.class);
+        assertThat(subscribe.apply(filter.apply(200), 0)).isInstanceOf(Result.Done.class);
+        assertThat(subscribe.apply(filter.apply(7) + "known", 1)).isInstanceOf(Result.Done.class);
+        assertThat(subscribe.apply("literal", 1)).isInstanceOf(Result.Done.class);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.RequestRouter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -134,5 +135,33 @@ class RequestBurstTest {
         cluster.nodes.run(5 * TENTH);
         assertThat(cluster.members.values()).noneMatch(member -> member.traffic.pauses.any());
         assertThat(answers).hasSize(12_000).allMatch(answer -> answer.status().isEmpty());
+    }
+
+    @Test
+    void aRequestForInformationDoesNotWaitForALongBurstToEnd() {
+        start(1_000, 1_000);
+        List<HostedAccount> accounts = node.hosts.all().stream()
+                .map(host -> host.enabled("A"))
+                .filter(Objects::nonNull)
+                .toList();
+        RequestRouter ofStream = accounts.stream()
+                .filter(account -> account.stream("S") != null)
+                .findAny()
+                .orElseThrow()
+                .requests();
+        ofStream.pause();
+        Inbox answers = node.inbox();
+        node.send(GET, answers.subject, FIRST);
+        node.send("$JS.API.CONSUMER.INFO.S.c", answers.subject, "");
+        node.loop.advance(2 * TENTH);
+        for (int i = 0; i < 900; i++) {
+            node.send(GET, answers.subject, FIRST);
+        }
+        ofStream.resume();
+        node.loop.runAll();
+
+        assertThat(answers.messages).hasSize(902);
+        assertThat(answers.messages.subList(0, 300))
+                .anyMatch(answer -> answer.payload().contains("consumer_info_response"));
     }
 }

@@ -10,6 +10,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.jboss.logging.Logger;
 
@@ -111,12 +112,13 @@ public class NatsStreamBackups implements StreamBackups {
     public Restore restore(String account, String region, JsonNode config, Readers readers) {
         ObjectNode request = json.createObjectNode().set("config", config);
         request.putObject("state");
+        Map<String, String> headers = new HashMap<>();
+        headers.put("Penstock-Readers", json.valueToTree(readers).toString());
+        if (readers.uploaded()) {
+            headers.put("Penstock-Uploaded", "true");
+        }
         String subject = (region == null ? jetStream : jetStream.in(region))
-                .call(
-                        account,
-                        "STREAM.RESTORE." + config.path("name").asText(),
-                        request,
-                        Map.of("Penstock-Readers", json.valueToTree(readers).toString()))
+                .call(account, "STREAM.RESTORE." + config.path("name").asText(), request, headers)
                 .path("deliver_subject")
                 .asText();
         return new RestoreUpload(broker, json, account, subject);

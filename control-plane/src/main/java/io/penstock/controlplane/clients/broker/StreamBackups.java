@@ -1,5 +1,6 @@
 package io.penstock.controlplane.clients.broker;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,8 +22,16 @@ public interface StreamBackups {
      *
      * @param connectors their ids
      * @param copies the mirrors and sources of the archive's stream
+     * @param uploaded whether a tenant has brought the archive, so that the broker bounds its lists
      */
-    record Readers(List<String> connectors, boolean copies) {}
+    record Readers(
+            List<String> connectors,
+            boolean copies,
+            @JsonIgnore boolean uploaded) {
+        public Readers(List<String> connectors, boolean copies) {
+            this(connectors, copies, false);
+        }
+    }
 
     /** A restore that has begun. If it is closed before it is finished, the broker drops what it got. */
     interface Restore extends AutoCloseable {

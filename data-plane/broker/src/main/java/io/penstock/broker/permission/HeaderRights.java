@@ -1,11 +1,11 @@
 package io.penstock.broker.permission;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.StreamSubjects;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Checks the headers that make a stream act on other subjects than the message's own. */
 public final class HeaderRights {

@@ -1,10 +1,5 @@
 package io.penstock.broker.remote;
 
-import java.util.concurrent.Executor;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.Comparator;
 import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
@@ -17,11 +12,16 @@ import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.protocol.Subjects;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -160,7 +160,10 @@ public final class RemoteInterest {
     public void clear(Executor nextTurn) {
         Deque<Leaving> accounts = byAccount.entrySet().stream()
                 .sorted(Comparator.comparingInt(account -> account.getValue().size()))
-                .map(account -> new Leaving(account.getKey(), account.getValue(), account.getValue().values().iterator()))
+                .map(account -> new Leaving(
+                        account.getKey(),
+                        account.getValue(),
+                        account.getValue().values().iterator()))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         byAccount.clear();
         refused.clear();

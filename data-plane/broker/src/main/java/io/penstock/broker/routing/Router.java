@@ -1,12 +1,12 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.pull.InboxPulls;
+import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
 import org.slf4j.Logger;

@@ -256,7 +256,12 @@ class LeafLinkTest {
         client.exchange("SUB x q1999 9\r\n");
         RawClient leaf = leaf("'headers':true");
 
-        sendAndEnd(leaf, "LMSG x | " + String.join(" ", IntStream.range(0, 2_000).mapToObj(i -> "q" + i).toList()) + " 0\r\n\r\n");
+        sendAndEnd(
+                leaf,
+                "LMSG x | "
+                        + String.join(
+                                " ",
+                                IntStream.range(0, 2_000).mapToObj(i -> "q" + i).toList()) + " 0\r\n\r\n");
 
         assertThat(messages(client)).containsExactly("MSG x 9 0");
     }

@@ -1,7 +1,5 @@
 package io.penstock.broker.permission;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.PublishRights;
@@ -9,6 +7,8 @@ import io.penstock.broker.internal.StreamSubjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,7 +35,9 @@ class HeaderRightsTest {
     @ParameterizedTest
     @CsvSource({"8,", "9, Nats-Scheduler", "10000, Nats-Scheduler"})
     void onlySoManyHeadersAreHeldAgainstTheLists(int lines, String denied) {
-        String headers = IntStream.range(0, lines).mapToObj(i -> "Nats-Scheduler: a" + i + "\r\n").collect(Collectors.joining("", "NATS/1.0\r\n", "\r\n"));
+        String headers = IntStream.range(0, lines)
+                .mapToObj(i -> "Nats-Scheduler: a" + i + "\r\n")
+                .collect(Collectors.joining("", "NATS/1.0\r\n", "\r\n"));
         assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL))
                 .isEqualTo(denied);
     }
@@ -44,7 +46,8 @@ class HeaderRightsTest {
     @CsvSource({"Nats-Scheduler: a", "Nats-Rollup: sub", "Nats-Rollup: all"})
     void aStoredMessageThatRepeatsAHeaderCanBePublishedAgain(String line) {
         String headers = "NATS/1.0\r\n" + (line + "\r\n").repeat(3_000) + "\r\n";
-        assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL)).isNull();
+        assertThat(HeaderRights.denied(headers, StreamSubjects.UNKNOWN, PublishRights.ALL, PublishRights.ALL))
+                .isNull();
     }
 
     @ParameterizedTest

@@ -11,9 +11,22 @@ import org.junit.jupiter.api.Test;
 /** The filters of queue subscriptions, under lists that name queues. */
 class QueueFiltersTest {
     private static final List<String> ENTRIES = List.of(
-            ">", "> q1", "a.*", "a.* q1", "a.b q*", "a.b *", "*.b q2", "_INBOX.>", "_INBOX.> q1", "_INBOX.x.* q2", "_INBOX.x.*",
-            "$SYS.> q1", "$SYS.x", PresetMarks.OWN_INBOXES);
-    private static final List<String> SUBJECTS = List.of("a.b", "a.c", "c.b", "c", "a.>", "_INBOX.x.1", "_INBOX.y.1", "$SYS.x");
+            ">",
+            "> q1",
+            "a.*",
+            "a.* q1",
+            "a.b q*",
+            "a.b *",
+            "*.b q2",
+            "_INBOX.>",
+            "_INBOX.> q1",
+            "_INBOX.x.* q2",
+            "_INBOX.x.*",
+            "$SYS.> q1",
+            "$SYS.x",
+            PresetMarks.OWN_INBOXES);
+    private static final List<String> SUBJECTS =
+            List.of("a.b", "a.c", "c.b", "c", "a.>", "_INBOX.x.1", "_INBOX.y.1", "$SYS.x");
 
     private final Random random = new Random(1);
 
@@ -31,7 +44,8 @@ class QueueFiltersTest {
                 for (String queue : List.of("q1", "q2", "other")) {
                     assertThat(permissions.forbiddenSubjects(">", queue).denies(subject, answers))
                             .as("%s in %s under %s", subject, queue, permissions.subscribe())
-                            .isEqualTo(!permissions.canSubscribe(subject, queue) || permissions.isForeignInbox(">", subject, queue));
+                            .isEqualTo(!permissions.canSubscribe(subject, queue)
+                                    || permissions.isForeignInbox(">", subject, queue));
                 }
             }
         }
@@ -39,10 +53,14 @@ class QueueFiltersTest {
 
     @Test
     void aMessageReadsTheAllowListOnceForAllGroups() {
-        Permissions device = new Permissions(SubjectPermission.ALL, new SubjectPermission(List.of("> *", "$SYS.x q7"), List.of()), null).forDevice();
+        Permissions device = new Permissions(
+                        SubjectPermission.ALL, new SubjectPermission(List.of("> *", "$SYS.x q7"), List.of()), null)
+                .forDevice();
         DenyFilter.Answers answers = new DenyFilter.Answers();
 
-        assertThat(Stream.iterate(0, i -> i + 1).limit(1_000).filter(i -> !device.denyFilter(">", "q" + i).denies("$SYS.x", answers)))
+        assertThat(Stream.iterate(0, i -> i + 1)
+                        .limit(1_000)
+                        .filter(i -> !device.denyFilter(">", "q" + i).denies("$SYS.x", answers)))
                 .containsExactly(7);
         assertThat(answers.reads()).isOne();
     }

@@ -1,26 +1,26 @@
 package io.penstock.broker.remote;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.lang.reflect.Proxy;
-import io.penstock.broker.routing.SubscriptionTarget;
-import io.penstock.broker.routing.RemoteServer;
-import io.penstock.broker.routing.Interest;
-import io.penstock.broker.route.RoutePermissions;
-import io.penstock.broker.account.LocalRegistry;
 import static io.penstock.broker.testing.TestingSide.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Subscription;
+import io.penstock.broker.account.LocalRegistry;
 import io.penstock.broker.auth.AuthConfig;
+import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
+import io.penstock.broker.routing.Interest;
+import io.penstock.broker.routing.RemoteServer;
+import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.testing.TestingBroker;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RemoteInterestTest {

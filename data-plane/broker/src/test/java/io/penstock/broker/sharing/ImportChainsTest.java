@@ -1,9 +1,5 @@
 package io.penstock.broker.sharing;
 
-import java.util.stream.Stream;
-import java.time.Duration;
-import io.penstock.testkit.WireClient;
-import io.penstock.broker.auth.UserConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,13 +7,17 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
+import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.testing.TestingBroker;
+import io.penstock.testkit.WireClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +85,10 @@ class ImportChainsTest {
         try (WireClient client = new WireClient(broker.port())) {
             client.send("CONNECT {\"verbose\":false,\"user\":\"A0\",\"pass\":\"p\"}\r\nPUB x.x.x 0\r\n\r\nPING\r\n");
 
-            assertThat(Stream.generate(() -> client.read(Duration.ofMinutes(1))).filter(line -> !line.startsWith("INFO")).findFirst().orElseThrow())
+            assertThat(Stream.generate(() -> client.read(Duration.ofMinutes(1)))
+                            .filter(line -> !line.startsWith("INFO"))
+                            .findFirst()
+                            .orElseThrow())
                     .contains(answer);
         }
     }

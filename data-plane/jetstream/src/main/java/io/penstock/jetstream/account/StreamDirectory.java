@@ -113,8 +113,8 @@ public final class StreamDirectory {
     }
 
     /** See {@link SubjectTree#overlapsAdded}. */
-    public synchronized boolean overlapsAdded(StreamConfig config) {
-        return subjects.overlapsAdded(config.subjects(), config.name());
+    public synchronized boolean overlapsAdded(StreamConfig config, boolean bounded) {
+        return subjects.overlapsAdded(config.subjects(), config.name(), bounded);
     }
 
     /** The loop that leads the stream or else answers its reads, or {@link #NOWHERE}. */

@@ -80,12 +80,12 @@ public final class SubjectTree {
     /**
      * Whether another stream has a subject that overlaps with one that a request adds to this stream.
      *
-     * @throws JsException if the comparison takes too many steps
+     * @param bounded whether to throw a {@link JsException} after too many steps
      */
-    public boolean overlapsAdded(List<String> subjects, String stream) {
+    public boolean overlapsAdded(List<String> subjects, String stream, boolean bounded) {
         List<String> added =
                 subjects.stream().filter(subject -> !holds(subject, stream)).toList();
-        return anyOverlapping(added, true, name -> !name.equals(stream));
+        return anyOverlapping(added, bounded, name -> !name.equals(stream));
     }
 
     private boolean holds(String subject, String stream) {

@@ -153,7 +153,9 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
     }
 
     static ConsumerConfig config(String name, JsonNode node) throws ArchiveException, InvalidJsonException {
-        ConsumerConfig config = JetStreamJson.readBackup(JetStreamJson.write(node), ConsumerConfig.class, false);
+        // This runs off the loops, and the restore's rules bound the size.
+        ConsumerConfig config =
+                JetStreamJson.read(JetStreamJson.write(node), ConsumerConfig.class, false, Long.MAX_VALUE);
         boolean same = (config.name().isEmpty() || config.name().equals(name))
                 && (config.durableName().isEmpty() || config.durableName().equals(name));
         if (!same) {

@@ -336,7 +336,7 @@ public final class ConsumerConfigRules {
         if (c.filterSubjects().contains("")) {
             throw JsError.CONSUMER_EMPTY_FILTER.raise();
         }
-        if (stored != null && stored.filterSubjects().equals(c.filterSubjects())) {
+        if (stored != null && ListRules.keeps(c.filterSubjects(), stored.filterSubjects())) {
             return;
         }
         List<String> filters =

@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.WildcardLayout;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.Placement;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -17,14 +18,17 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Bounds the lists and patterns of a request, so that a loop can check them in one turn. A list that a configuration
- * already has passes unchanged, because earlier releases stored longer ones. Applying the log checks none of this.
+ * Bounds the lists and patterns of a request, so that a loop can check them in one turn. A list passes if the
+ * configuration already has its entries, because earlier releases stored longer ones. Applying the log checks none of this.
  */
 public enum ListRules {
     REQUEST(1),
 
-    /** A backup may come from an earlier release. */
-    BACKUP(4);
+    /** A backup that a tenant of the service brings. It may come from an earlier release, or be made up. */
+    BACKUP(4),
+
+    /** What the service has kept or the operator brings has no bound, because it must open whatever release stored it. */
+    KEPT(Integer.MAX_VALUE);
 
     public static final int PATTERN_BYTES = 4_096;
     public static final int PATTERN_TOKENS = 128;
@@ -36,10 +40,24 @@ public enum ListRules {
     /** So many metadata keys with the server's prefixes do not count. */
     private static final int OWN_KEYS = 64;
 
-    private final int factor;
+    private final long factor;
 
     ListRules(int factor) {
         this.factor = factor;
+    }
+
+    /** The bound on a configuration's JSON. */
+    public long maxBytes() {
+        return factor * JetStreamJson.MAX_REQUEST_BYTES;
+    }
+
+    /** Whether a list has only entries of a stored one, each once and in any order. It then needs no checks. */
+    static boolean keeps(List<?> list, List<?> stored) {
+        if (list.size() > stored.size()) {
+            return false;
+        }
+        Set<?> unused = new HashSet<>(stored);
+        return list.equals(stored) || list.stream().allMatch(unused::remove);
     }
 
     /** @param stored null for a new consumer */
@@ -101,7 +119,7 @@ public enum ListRules {
 
     private static <C, T> List<T> changed(C config, C stored, Function<C, List<T>> field) {
         List<T> list = field.apply(config);
-        return stored != null && list.equals(field.apply(stored)) ? List.of() : list;
+        return stored != null && keeps(list, field.apply(stored)) ? List.of() : list;
     }
 
     private static List<StreamSource> origins(StreamConfig config) {

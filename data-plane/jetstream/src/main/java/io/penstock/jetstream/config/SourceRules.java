@@ -74,13 +74,14 @@ final class SourceRules {
      *
      * @param streams the account's stream of a name, or null
      */
-    static StreamConfig check(StreamConfig config, Function<String, StreamConfig> streams, boolean pedantic) {
+    static StreamConfig check(
+            StreamConfig config, Function<String, StreamConfig> streams, boolean pedantic, ListRules lists) {
         if (config.mirror() == null && config.sources().isEmpty()) {
             return config;
         }
         SourceRules rules = new SourceRules(config, streams);
         StreamConfig checked = config.mirror() == null ? rules.sources() : rules.mirror(pedantic);
-        rules.prefixes();
+        rules.prefixes(lists == ListRules.KEPT ? Long.MAX_VALUE : MAX_PREFIX_COMPARISONS);
         if (SourceCycles.closedBy(config, streams)) {
             throw JsError.STREAM_INVALID_CONFIG.raise("detected cycle");
         }
@@ -229,18 +230,18 @@ final class SourceRules {
     }
 
     /** The subjects of local origins that could overlap with a prefixed copy of themselves. */
-    private Set<String> originSubjects(int prefixes) {
+    private Set<String> originSubjects(int prefixes, long maxComparisons) {
         long subjects = origins.values().stream()
                 .mapToLong(origin -> origin.subjects().size())
                 .sum();
         Set<String> found = new TreeSet<>();
-        if (subjects <= MAX_PREFIX_COMPARISONS) {
+        if (subjects <= maxComparisons) {
             origins.values()
                     .forEach(origin -> origin.subjects().stream()
                             .filter(Subjects::endsInFullWildcard)
                             .forEach(found::add));
         }
-        if (Math.max(subjects, (long) prefixes * found.size()) > MAX_PREFIX_COMPARISONS) {
+        if (Math.max(subjects, (long) prefixes * found.size()) > maxComparisons) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "too many pairs of a deliver prefix and a subject of a local origin, maximum allowed is "
                             + MAX_PREFIX_COMPARISONS);
@@ -248,13 +249,13 @@ final class SourceRules {
         return found;
     }
 
-    private void prefixes() {
+    private void prefixes(long maxComparisons) {
         List<String> delivers = externals.stream()
                 .map(ExternalStream::deliver)
                 .filter(p -> !p.isEmpty())
                 .distinct()
                 .toList();
-        Set<String> originSubjects = delivers.isEmpty() ? Set.of() : originSubjects(delivers.size());
+        Set<String> originSubjects = delivers.isEmpty() ? Set.of() : originSubjects(delivers.size(), maxComparisons);
         for (String deliver : delivers) {
             if (!isLiteral(deliver)) {
                 throw JsError.STREAM_INVALID_EXTERNAL_DELIVERY_SUBJ.raise(deliver);

@@ -114,7 +114,7 @@ public final class StreamConfigRules {
         flags(given, b);
         schedules(given, b);
         persistMode(given, b);
-        StreamConfig config = SourceRules.check(b.build(), streams, pedantic);
+        StreamConfig config = SourceRules.check(b.build(), streams, pedantic, lists);
         config = subjects(config, stored);
         if (!MqttStreams.RETAINED.equals(config.name()) && !MqttStreams.DEAD_LETTERS.equals(config.name())) {
             sizes(config);
@@ -304,7 +304,7 @@ public final class StreamConfigRules {
             return c.toBuilder().subjects(List.of(c.name())).build();
         }
         List<String> subjects = c.subjects().stream().map(Subjects::fromUtf8).toList();
-        PatternSet.Pair overlap = stored != null && stored.subjects().equals(c.subjects())
+        PatternSet.Pair overlap = stored != null && ListRules.keeps(c.subjects(), stored.subjects())
                 ? null
                 : new PatternSet(subjects.stream()
                                 .filter(Subjects::isValidPattern)
@@ -429,8 +429,10 @@ public final class StreamConfigRules {
      */
     public StreamConfig checkUpdate(StreamConfig before, StreamConfig given) {
         // A promoted mirror gets the lists of its origin, which may come from an earlier release.
-        ListRules lists = before.mirror() != null && given.mirror() == null ? ListRules.BACKUP : ListRules.REQUEST;
-        StreamConfig next = check(given, before, lists);
+        boolean promotes = before.mirror() != null && given.mirror() == null;
+        StreamConfig origin = promotes ? streams.apply(before.mirror().name()) : null;
+        StreamConfig next =
+                check(given, origin == null ? before : origin, promotes ? ListRules.BACKUP : ListRules.REQUEST);
         if (next.numReplicas() > 1 && options.clusterName().isEmpty()) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }

@@ -15,6 +15,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.jetstream.state.index.LayoutBound;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -53,6 +54,7 @@ public final class LedConsumers implements StreamEvents {
     private final Standby standby;
     private final ConsumerCounts counts;
     private final UnreadLosses losses;
+    private final LayoutBound layouts = new LayoutBound();
 
     private boolean serving;
 
@@ -206,6 +208,10 @@ public final class LedConsumers implements StreamEvents {
 
     private int countWithoutEvicted() {
         return machine.consumerTable().counted(machine.config(), _ -> true) - inactivity.evicted();
+    }
+
+    public LayoutBound layouts() {
+        return layouts;
     }
 
     public ReservedSlots reservedSlots() {

@@ -66,6 +66,11 @@ final class ApiQueue {
         return call;
     }
 
+    /** The next request, which stays in the queue, or null. */
+    ApiCall peek() {
+        return calls.peek();
+    }
+
     int size() {
         return count.get();
     }

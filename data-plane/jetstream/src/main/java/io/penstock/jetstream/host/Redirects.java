@@ -1,6 +1,7 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.jetstream.account.FormerNames;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.sourcing.MirrorReads;
 import io.penstock.jetstream.state.source.Failover;
@@ -69,7 +70,9 @@ public final class Redirects {
                     && !call.subject().contains(MirrorReads.VERB);
         }
         try {
-            return JetStreamJson.read(call.body(), StreamConfig.class, false).mirror() == null;
+            return JetStreamJson.read(call.body(), StreamConfig.class, false, ListRules.BACKUP.maxBytes())
+                            .mirror()
+                    == null;
         } catch (InvalidJsonException e) {
             return false;
         }

@@ -32,6 +32,9 @@ public final class RequestRouter {
     /** A large body counts more, so that requests with long lists run in turns of their own. */
     private static final int BYTES_PER_COST = 256;
 
+    /** Requests overtake a request for information that came at most this much earlier. */
+    private static final long INFO_LAG_NANOS = 100_000_000L;
+
     /** Bounds the requests that run in slices. While so many are under way, the others stay in their queue. */
     private static final int MAX_SLICED_REQUESTS = 16;
 
@@ -157,8 +160,7 @@ public final class RequestRouter {
         draining.set(false);
         long start = loop.steady();
         for (int i = 0; i < CALLS_PER_TURN && !blocked() && loop.steady() - start < TURN_NANOS; i++) {
-            ApiCall call = requests.poll();
-            call = call == null ? infos.poll() : call;
+            ApiCall call = nextQueue().poll();
             if (call == null) {
                 return;
             }
@@ -167,6 +169,13 @@ public final class RequestRouter {
         if (!blocked()) {
             wake();
         }
+    }
+
+    /** Paused senders keep the queue of requests filled, so a request for information does not wait for it to empty. */
+    private ApiQueue nextQueue() {
+        ApiCall request = requests.peek();
+        ApiCall info = infos.peek();
+        return request == null || (info != null && request.heard() - info.heard() > INFO_LAG_NANOS) ? infos : requests;
     }
 
     private void route(ApiCall call) {

@@ -106,7 +106,7 @@ final class PromoteRequest {
     static ApiCall amended(ApiCall update, UnaryOperator<StreamConfig> amend) {
         StreamConfig asked;
         try {
-            asked = JetStreamJson.read(update.body(), StreamConfig.class, false);
+            asked = JetStreamJson.read(update.body(), StreamConfig.class, false, Long.MAX_VALUE);
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }

@@ -131,7 +131,11 @@ final class RegionChanges {
     private static StreamConfig read(ApiCall call, String name, boolean restores) {
         try {
             StreamConfig config = restores
-                    ? JetStreamJson.readBackup(call.body(), Restore.class, false)
+                    ? JetStreamJson.read(
+                                    call.body(),
+                                    Restore.class,
+                                    false,
+                                    RequestBodies.restoreRules(call).maxBytes())
                             .config()
                     : StreamAdmission.readCreate(call, name).config();
             if (config == null) {

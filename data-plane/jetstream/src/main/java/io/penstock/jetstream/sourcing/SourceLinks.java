@@ -105,8 +105,11 @@ public final class SourceLinks implements StreamFeature {
         links.values().forEach(SourceLink::reconfigured);
         // New consumers come first, so that an interest stream keeps its messages for them.
         links.values().stream().filter(SourceLink::wantsToConnect).forEach(connecting::add);
-        connect();
         obsolete.removeAll(deletions);
+        // Making very many links has filled this turn, so they connect from the next tick on.
+        if (links.size() <= CONNECTS_PER_TICK || !obsolete.isEmpty()) {
+            connect();
+        }
         obsolete.forEach(this::deleteConsumer);
         purged();
         if (links.isEmpty() && feed() == null) {

@@ -66,11 +66,12 @@ class SubjectTreeTest {
         SubjectTree tree = new SubjectTree();
         IntStream.range(0, 260_000).forEach(i -> tree.add("t" + i + ".a", "many"));
 
-        assertThatThrownBy(() -> tree.overlapsAdded(List.of("*.b"), "new"))
+        assertThatThrownBy(() -> tree.overlapsAdded(List.of("*.b"), "new", true))
                 .hasMessageContaining("too many comparisons");
-        assertThat(tree.overlapsAdded(List.of("t7.*"), "new")).isTrue();
+        assertThat(tree.overlapsAdded(List.of("*.b"), "new", false)).isFalse();
+        assertThat(tree.overlapsAdded(List.of("t7.*"), "new", true)).isTrue();
         tree.add("*.b", "new");
-        assertThat(tree.overlapsAdded(List.of("*.b", "u.c"), "new")).isFalse();
+        assertThat(tree.overlapsAdded(List.of("*.b", "u.c"), "new", true)).isFalse();
     }
 
     @Test

@@ -33,8 +33,6 @@ public final class JetStreamJson {
     /** Bounds a request, which a loop parses in one turn. */
     public static final int MAX_REQUEST_BYTES = 1 << 20;
 
-    private static final int MAX_BACKUP_BYTES = 4 * MAX_REQUEST_BYTES;
-
     private static final ObjectMapper MAPPER = mapper();
     private static final ObjectReader STRICT = MAPPER.reader().with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     private static final ObjectReader LENIENT =
@@ -69,12 +67,12 @@ public final class JetStreamJson {
         return read(bounded(json, type, MAX_REQUEST_BYTES), type, strict, false);
     }
 
-    /** Reads a record from a backup. It may be larger than a request, because earlier releases stored such ones. */
-    public static <T> T readBackup(byte[] json, Class<T> type, boolean strict) throws InvalidJsonException {
-        return read(bounded(json, type, MAX_BACKUP_BYTES), type, strict, false);
+    /** The same with another bound, for a body that repeats a stored configuration. */
+    public static <T> T read(byte[] json, Class<T> type, boolean strict, long maxBytes) throws InvalidJsonException {
+        return read(bounded(json, type, maxBytes), type, strict, false);
     }
 
-    private static byte[] bounded(byte[] json, Class<?> type, int most) throws InvalidJsonException {
+    private static byte[] bounded(byte[] json, Class<?> type, long most) throws InvalidJsonException {
         if (json.length > most && type.isRecord()) {
             throw new InvalidJsonException("request is too large, maximum allowed is " + most + " bytes");
         }

@@ -5,6 +5,7 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.backup.RestoreEnd;
 import io.penstock.jetstream.backup.RestoreTarget;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -18,12 +19,15 @@ final class RestoredAlone implements RestoreTarget {
     private final ChangeQueue queue;
     private final HostedAccount account;
     private final StreamConfig config;
+    private final ListRules lists;
 
-    RestoredAlone(StandaloneLimits limits, ChangeQueue queue, HostedAccount account, StreamConfig config) {
+    RestoredAlone(
+            StandaloneLimits limits, ChangeQueue queue, HostedAccount account, StreamConfig config, ListRules lists) {
         this.limits = limits;
         this.queue = queue;
         this.account = account;
         this.config = config;
+        this.lists = lists;
         if (config.numReplicas() > 1) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }
@@ -40,7 +44,7 @@ final class RestoredAlone implements RestoreTarget {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
         StandaloneLimits.checkNotOffline(account, config.name());
-        StandaloneLimits.checkOverlap(account, config);
+        StandaloneLimits.checkOverlap(account, config, lists);
         limits.checkLimits(account, config, null);
         Resources.checkRestore(account.context(), config, bytes);
     }

@@ -5,10 +5,12 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.backup.RestoreTarget;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -115,12 +117,14 @@ public final class StandaloneCatalog implements StreamCatalog {
 
     @Override
     public RestoreTarget restore(ApiCall call, StreamConfig asked) {
-        return restore(call.account(), StreamAdmission.forRestore(call.account(), asked));
+        ListRules lists = RequestBodies.restoreRules(call);
+        return new RestoredAlone(
+                limits, queue, call.account(), StreamAdmission.forRestore(call.account(), asked, lists), lists);
     }
 
-    /** As above, for a configuration that has been checked. */
+    /** As above, for a stream that this node has kept and whose configuration has been checked. */
     public RestoreTarget restore(HostedAccount account, StreamConfig config) {
-        return new RestoredAlone(limits, queue, account, config);
+        return new RestoredAlone(limits, queue, account, config, ListRules.KEPT);
     }
 
     /** Answers the system account's requests until the subscription is closed. Any thread. */

@@ -9,6 +9,7 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
@@ -76,7 +77,7 @@ final class StandaloneChanges {
         HostedAccount account = change.call().account();
         String name = config.name();
         StandaloneLimits.checkNotOffline(account, name);
-        StandaloneLimits.checkOverlap(account, config);
+        StandaloneLimits.checkOverlap(account, config, ListRules.REQUEST);
         limits.checkLimits(account, config, null);
         byte[] body = new ByteWriter(512)
                 .text(account.name())
@@ -112,7 +113,7 @@ final class StandaloneChanges {
                     StreamLeader stream = Calls.stream(moved, name);
                     StreamConfig before = stream.machine().config();
                     StreamConfig config = StreamAdmission.forUpdate(moved, before, request);
-                    StandaloneLimits.checkOverlap(moved.account(), config);
+                    StandaloneLimits.checkOverlap(moved.account(), config, ListRules.REQUEST);
                     ConsumerLimitChanges.check(stream.machine(), config);
                     change.on(hosts.control(), back -> {
                         limits.checkLimits(account, config, before);

@@ -5,6 +5,7 @@ import io.penstock.jetstream.account.PlanRoom;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.protocol.jetstream.JsError;
@@ -50,9 +51,9 @@ final class StandaloneLimits {
     }
 
     /** Any loop. */
-    static void checkOverlap(HostedAccount account, StreamConfig config) {
+    static void checkOverlap(HostedAccount account, StreamConfig config, ListRules lists) {
         StreamDirectory directory = account.context().shared().directory();
-        StreamAdmission.checkOverlap(directory.overlapsAdded(config));
+        StreamAdmission.checkOverlap(directory.overlapsAdded(config, lists != ListRules.KEPT));
     }
 
     /** @param before null for a new stream */

@@ -186,9 +186,9 @@ public final class StreamAdmission {
                 .check(request.config());
     }
 
-    public static StreamConfig forRestore(HostedAccount account, StreamConfig given) {
+    public static StreamConfig forRestore(HostedAccount account, StreamConfig given, ListRules lists) {
         ArchiveChecks.check(account, given, null);
-        return rules(account, given, false).check(given, null, ListRules.BACKUP);
+        return rules(account, given, false).check(given, null, lists);
     }
 
     private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {

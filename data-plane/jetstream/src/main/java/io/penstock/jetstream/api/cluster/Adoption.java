@@ -9,6 +9,7 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -191,7 +192,7 @@ public final class Adoption {
 
     private String overlap(PeerRequest.Adopt offer) {
         try {
-            MetadataChecks.checkOverlap(machine, offer.account(), offer.config());
+            MetadataChecks.checkOverlap(machine, offer.account(), offer.config(), ListRules.KEPT);
             return null;
         } catch (JsException e) {
             return e.getMessage();

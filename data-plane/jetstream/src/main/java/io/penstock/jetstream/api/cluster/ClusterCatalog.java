@@ -110,7 +110,7 @@ public final class ClusterCatalog implements StreamCatalog {
 
     @Override
     public RestoreTarget restore(ApiCall call, StreamConfig asked) {
-        return changes.restore(call.account(), asked);
+        return changes.restore(call, asked);
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.BoundedWait;
 import io.penstock.jetstream.host.GroupHosts;
@@ -72,8 +73,9 @@ public final class ClusterChanges {
         this.strict = hosts.control().options().strict();
     }
 
-    RestoreTarget restore(HostedAccount account, StreamConfig asked) {
-        return new RestoredInCluster(machine, placer, queue, lists, account, asked);
+    RestoreTarget restore(ApiCall call, StreamConfig asked) {
+        return new RestoredInCluster(
+                machine, placer, queue, lists, call.account(), asked, RequestBodies.restoreRules(call));
     }
 
     // --- create and update ----------------------------------------------------------------------------------------
@@ -113,7 +115,7 @@ public final class ClusterChanges {
     private boolean admits(StreamChange change, StreamConfig config, StreamConfig before) {
         HostedAccount account = change.call().account();
         try {
-            MetadataChecks.check(machine, account, config, before);
+            MetadataChecks.check(machine, account, config, before, ListRules.REQUEST);
             return true;
         } catch (JsException refused) {
             int code = refused.error().errCode();
@@ -344,7 +346,7 @@ public final class ClusterChanges {
             }
             // The other fields of the update stay, so its max_bytes must fit the present replicas.
             StreamConfig desired = machine.state().desired(stream);
-            MetadataChecks.check(machine, call.account(), stream.config(), desired);
+            MetadataChecks.check(machine, call.account(), stream.config(), desired, ListRules.REQUEST);
             if (stream.config().numReplicas() != desired.numReplicas()
                     || !Objects.equals(stream.config().placement(), desired.placement())) {
                 placer.checkStay(stream);

@@ -6,6 +6,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.AccountIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaState;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -22,8 +23,8 @@ final class MetadataChecks {
         return stream;
     }
 
-    static void checkOverlap(MetaMachine machine, String account, StreamConfig config) {
-        StreamAdmission.checkOverlap(machine.overlapsAdded(account, config));
+    static void checkOverlap(MetaMachine machine, String account, StreamConfig config, ListRules lists) {
+        StreamAdmission.checkOverlap(machine.overlapsAdded(account, config, lists != ListRules.KEPT));
     }
 
     /**
@@ -31,8 +32,9 @@ final class MetadataChecks {
      *
      * @param before its configuration so far, null for a new one
      */
-    static void check(MetaMachine machine, HostedAccount account, StreamConfig config, StreamConfig before) {
-        checkOverlap(machine, account.name(), config);
+    static void check(
+            MetaMachine machine, HostedAccount account, StreamConfig config, StreamConfig before, ListRules lists) {
+        checkOverlap(machine, account.name(), config, lists);
         StreamAdmission.checkLimits(account, config, before, tier -> {
             AccountIndex.Reserved others =
                     machine.state().accountStreams(account.name()).reserved(tier, config.name());

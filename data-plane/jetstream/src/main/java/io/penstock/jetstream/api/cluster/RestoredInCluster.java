@@ -13,6 +13,7 @@ import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -42,6 +43,7 @@ final class RestoredInCluster implements RestoreTarget {
     private final StreamLists lists;
     private final HostedAccount account;
     private final StreamConfig config;
+    private final ListRules bounds;
 
     /** Where a new stream would have gone at the last check, when this one did not yet count as the leader's. */
     private GroupPlacer.Found placed;
@@ -52,14 +54,16 @@ final class RestoredInCluster implements RestoreTarget {
             ChangeQueue queue,
             StreamLists lists,
             HostedAccount account,
-            StreamConfig asked) {
+            StreamConfig asked,
+            ListRules bounds) {
         this.host = account.host();
         this.machine = machine;
         this.placing = placing;
         this.queue = queue;
         this.lists = lists;
         this.account = account;
-        this.config = StreamAdmission.forRestore(account, asked);
+        this.bounds = bounds;
+        this.config = StreamAdmission.forRestore(account, asked, bounds);
     }
 
     @Override
@@ -80,7 +84,7 @@ final class RestoredInCluster implements RestoreTarget {
         if (machine.state().stream(account.name(), config.name()) != null) {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
-        MetadataChecks.check(machine, account, config, null);
+        MetadataChecks.check(machine, account, config, null, bounds);
         Resources.checkRestore(account.context(), config, bytes);
         placed = RegionChecks.placing(
                 account,

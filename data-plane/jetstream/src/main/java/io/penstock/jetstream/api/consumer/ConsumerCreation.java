@@ -7,6 +7,7 @@ import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.api.request.LargeBodies;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Trash;
@@ -14,6 +15,7 @@ import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.ListBound;
 import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
@@ -87,7 +89,7 @@ public final class ConsumerCreation {
     /** Three forms: legacy ephemeral (stream only), legacy durable, and named with an optional filter. */
     public void create(ApiCall call, String[] tokens) throws InvalidJsonException {
         byte[] body = call.body().length == 0 ? new byte[] {'{', '}'} : call.body();
-        Requests.ConsumerCreate request = JetStreamJson.read(body, Requests.ConsumerCreate.class, options.strict());
+        Requests.ConsumerCreate request = LargeBodies.consumer(call, tokens, body, options.strict());
         ConsumerConfig asked =
                 request.config() == null ? ConsumerConfig.builder().build() : request.config();
         boolean durableForm = tokens[3].equals("DURABLE");
@@ -148,6 +150,13 @@ public final class ConsumerCreation {
         }
     }
 
+    /** A stored mirror or source asks anew for its filters, which an earlier release may have accepted. */
+    private static ListRules listRules(ConsumerConfig config) {
+        boolean ofCopy =
+                !ConsumerRules.counts(config) && config.filterSubjects().size() <= ListBound.TRANSFORMS.most();
+        return ofCopy ? ListRules.BACKUP : ListRules.REQUEST;
+    }
+
     private static void checkNames(ConsumerConfig asked, String name, boolean durableForm, boolean named) {
         if (durableForm && asked.durableName().isEmpty()) {
             throw JsError.CONSUMER_DURABLE_NAME_NOT_SET.raise();
@@ -198,7 +207,7 @@ public final class ConsumerCreation {
         ConsumerConfig merged = ManagedFields.keep(stored, asked);
         ConsumerConfigRules rules =
                 new ConsumerConfigRules(options, account.limits(), tiers.limits(merged), parent, request.pedantic());
-        ConsumerConfig checked = rules.check(merged, stored, ListRules.REQUEST);
+        ConsumerConfig checked = rules.check(merged, stored, listRules(merged));
         ConsumerConfig wanted = account.context().isManaged()
                 ? DeliverRights.apply(call.origin(), account.client(), call.askedName(stream.name()), stored, checked)
                 : checked;
@@ -349,12 +358,15 @@ public final class ConsumerCreation {
         long bytes = growth(stream.machine(), id, config);
         ApiError noMemory = bytes > 0 ? stream.account().stateRefusal(stream.machine(), bytes) : null;
         Runnable arrived;
+        Runnable indexed = () -> {};
         try {
             if (noMemory != null) {
                 throw new JsException(noMemory);
             }
+            indexed = FilterAdmission.admit(stream, config);
             arrived = coming.admit(stream, id, config);
         } catch (JsException e) {
+            indexed.run();
             hold.release();
             Responder.error(call, CREATED, e.error());
             return;
@@ -385,6 +397,7 @@ public final class ConsumerCreation {
         } else {
             stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), body, waiter);
         }
+        stream.group().afterPending(stream.account().name(), indexed);
         stream.group().afterPending(stream.account().name(), () -> {
             arrived.run();
             release.run();
@@ -452,6 +465,7 @@ public final class ConsumerCreation {
     private static boolean precheck(
             StreamLeader stream, String name, ConsumerConfig config, ConsumerAction action, int limit) {
         ConsumerState existing = stream.machine().consumer(name);
+        FilterAdmission.admit(stream, config).run();
         FilterAdmission.check(stream.machine(), existing, config);
         if (existing == null) {
             ConsumerRules.checkNew(stream.machine().config(), stream.machine().consumerTable(), config, action, limit);

@@ -3,22 +3,33 @@ package io.penstock.jetstream.api.consumer;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.index.FilterIndex;
+import io.penstock.jetstream.state.index.LayoutBound;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
-import io.penstock.protocol.WildcardLayout;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
-import java.util.Set;
 
 /** Bounds the work that a consumer's filters cause together with those of the stream's other consumers. */
 final class FilterAdmission {
-    /** Each message of the stream takes one look-up for each layout. */
-    private static final int LAYOUTS_OF_STREAM = 128;
-
     /** Every replica of a work queue makes these comparisons in one turn. */
     private static final int COMPARISONS = 200_000;
 
     private FilterAdmission() {}
+
+    /** See {@link LayoutBound#admit}; a refusal is thrown. */
+    static Runnable admit(StreamLeader stream, ConsumerConfig config) {
+        Runnable applied = stream.ledConsumers()
+                .layouts()
+                .admit(
+                        stream.machine().consumerTable().byFilter().layouts(),
+                        ConsumerState.filterOf(config).patterns());
+        if (applied == null) {
+            throw JsError.CONSUMER_CREATE.raise("too many different positions of wildcards in the filters of the"
+                    + " stream's consumers, maximum allowed is " + LayoutBound.MOST);
+        }
+        return applied;
+    }
 
     /** Only the leader checks this, before it proposes the consumer. Unchanged filters pass. */
     static void check(StreamMachine stream, ConsumerState existing, ConsumerConfig config) {
@@ -27,16 +38,6 @@ final class FilterAdmission {
             return;
         }
         FilterIndex<ConsumerState> others = stream.consumerTable().byFilter();
-        Set<WildcardLayout> known = others.layouts();
-        long added = filter.isLiteral()
-                ? 0
-                : filter.asSet().byLayout().keySet().stream()
-                        .filter(layout -> !known.contains(layout))
-                        .count();
-        if (added > 0 && known.size() + added > LAYOUTS_OF_STREAM) {
-            throw JsError.CONSUMER_CREATE.raise("too many different positions of wildcards in the filters of the"
-                    + " stream's consumers, maximum allowed is " + LAYOUTS_OF_STREAM);
-        }
         if (stream.config().retention() == RetentionPolicy.WORKQUEUE && others.overlapCost(filter) > COMPARISONS) {
             throw JsError.CONSUMER_CREATE.raise("too many comparisons with the filters of the work queue's consumers,"
                     + " maximum allowed is " + COMPARISONS + ": use fewer filters or the same positions of wildcards");

@@ -1,8 +1,10 @@
 package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -53,21 +55,31 @@ public final class RequestBodies {
 
     /** A stream's configuration, which must carry the name of the subject. */
     public static StreamRequest stream(ApiCall call, String name, boolean strict) throws InvalidJsonException {
-        return named(call, read(call, strict), name);
+        return named(call, read(call, name, strict), name);
     }
 
     /** The same for an update, which reports an invalid name before a mismatch. */
     public static StreamRequest update(ApiCall call, String name, boolean strict) throws InvalidJsonException {
-        StreamRequest request = read(call, strict);
+        StreamRequest request = read(call, name, strict);
         StreamConfigRules.checkName(request.config().name());
         return named(call, request, name);
     }
 
-    private static StreamRequest read(ApiCall call, boolean strict) throws InvalidJsonException {
+    private static StreamRequest read(ApiCall call, String name, boolean strict) throws InvalidJsonException {
+        StreamConfig config = LargeBodies.stream(call, name, strict);
         return new StreamRequest(
-                JetStreamJson.read(call.body(), StreamConfig.class, strict),
-                JetStreamJson.read(call.body(), Pedantic.class, false).pedantic(),
+                config,
+                JetStreamJson.read(call.body(), Pedantic.class, false, Long.MAX_VALUE)
+                        .pedantic(),
                 false);
+    }
+
+    /** The bounds on what a restore brings. The control plane marks an archive that a tenant has uploaded. */
+    public static ListRules restoreRules(ApiCall call) {
+        boolean ofTenant = call.management()
+                ? call.headers().length > 0 && Headers.value(call.headers(), "Penstock-Uploaded") != null
+                : call.account().context().isManaged();
+        return ofTenant ? ListRules.BACKUP : ListRules.KEPT;
     }
 
     private static StreamRequest named(ApiCall call, StreamRequest request, String name) {

@@ -11,6 +11,7 @@ import io.penstock.jetstream.api.consumer.SourcingConsumers;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.backup.RestoreTarget;
@@ -105,7 +106,11 @@ public final class BackupRequests {
         if (Calls.isBlank(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
-        Restore request = JetStreamJson.readBackup(call.body(), Restore.class, options.strict());
+        Restore request = JetStreamJson.read(
+                call.body(),
+                Restore.class,
+                options.strict(),
+                RequestBodies.restoreRules(call).maxBytes());
         StreamConfig given = request.config() == null ? StreamConfig.builder().build() : request.config();
         if (given.name().isEmpty()) {
             given = given.toBuilder().name(name).build();
@@ -147,10 +152,15 @@ public final class BackupRequests {
         ConsumerConfigRules rules = new ConsumerConfigRules(options, account.limits(), limits, config, false);
         int limit = new ConsumerTiers(options, account, config).mostInAll();
         RestoredReaders readers = RestoredReaders.of(call);
+        ListRules lists = RequestBodies.restoreRules(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
-            ConsumerConfig consumer = rules.check(given, null, ListRules.BACKUP);
+            if (JetStreamJson.write(given).length > lists.maxBytes()) {
+                throw JsError.CONSUMER_CREATE.raise(
+                        "configuration is too large, maximum allowed is " + lists.maxBytes() + " bytes");
+            }
+            ConsumerConfig consumer = rules.check(given, null, lists);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {
                 SourcingConsumers.checkPlace(

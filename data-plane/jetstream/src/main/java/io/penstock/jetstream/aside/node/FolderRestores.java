@@ -7,6 +7,7 @@ import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.backup.KeptArchive;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.backup.Restores;
+import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -136,7 +137,7 @@ public final class FolderRestores {
         StreamConfig.Builder config =
                 kept.toBuilder().name(name).numReplicas(1).placement(null).storage(StorageType.FILE);
         if (!isTaken(account, kept.name()) && !hasTakenSubject(account, kept)) {
-            return StreamAdmission.forRestore(account, config.build());
+            return StreamAdmission.forRestore(account, config.build(), ListRules.KEPT);
         }
         config.subjects(List.of())
                 .mirror(null)
@@ -145,7 +146,7 @@ public final class FolderRestores {
                 .subjectTransform(null)
                 .republish(null);
         // The checks give a stream without subjects its name as one.
-        return StreamAdmission.forRestore(account, config.build()).toBuilder()
+        return StreamAdmission.forRestore(account, config.build(), ListRules.KEPT).toBuilder()
                 .subjects(List.of())
                 .build();
     }

@@ -258,13 +258,13 @@ final class MetaApplier {
                 a.account(), config, group, a.created(), a.generation(), state.origin() + index, null, target);
     }
 
-    boolean overlapsAdded(String account, StreamConfig config) {
+    boolean overlapsAdded(String account, StreamConfig config, boolean bounded) {
         SubjectTree tree = subjects.get(account);
         if (tree == null) {
             return false;
         }
         synchronized (tree) {
-            return tree.overlapsAdded(config.subjects(), config.name());
+            return tree.overlapsAdded(config.subjects(), config.name(), bounded);
         }
     }
 

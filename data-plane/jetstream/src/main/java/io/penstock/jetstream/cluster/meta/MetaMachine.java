@@ -189,8 +189,8 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     }
 
     /** Whether a subject that this configuration adds overlaps with another stream. Any thread. */
-    public boolean overlapsAdded(String account, StreamConfig config) {
-        return applier.overlapsAdded(account, config);
+    public boolean overlapsAdded(String account, StreamConfig config, boolean bounded) {
+        return applier.overlapsAdded(account, config, bounded);
     }
 
     /** An object that is replaced after each change of {@link #state} and {@link #overlapping}. Any thread. */

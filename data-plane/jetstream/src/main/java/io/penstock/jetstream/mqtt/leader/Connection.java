@@ -1,9 +1,11 @@
 package io.penstock.jetstream.mqtt.leader;
 
+import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.jetstream.mqtt.wire.Reply;
 import io.penstock.jetstream.mqtt.wire.Request;
+import io.penstock.jetstream.state.index.LayoutBound;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionState;
@@ -88,7 +90,22 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             reply.accept(Replies.refused(noMemory));
             return;
         }
-        changeSubscriptions(new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions()), reply);
+        Runnable applied = queue.admitFilters(wanted.stream()
+                .filter(each -> each.qos() > 0)
+                .flatMap(each -> each.patterns().stream())
+                .toList());
+        if (applied == null) {
+            reply.accept(new Reply.Failed(
+                    Failure.LIMIT,
+                    "the account's filters at QoS 1 and 2 can have at most " + LayoutBound.MOST
+                            + " different positions of wildcards"));
+            return;
+        }
+        changeSubscriptions(
+                new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions()), outcome -> {
+                    applied.run();
+                    reply.accept(outcome);
+                });
     }
 
     /** A subscription that falls to QoS 0 counts as new, because the session keeps the old one for a while. */

@@ -14,6 +14,7 @@ import io.penstock.jetstream.state.RecordApplier;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.index.LayoutBound;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -29,6 +30,7 @@ import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,6 +53,7 @@ final class QueueContext {
     private final StreamLeader stream;
     private final Runnable failed;
     private final Set<GroupLoop.Timer> timers = new HashSet<>();
+    private final LayoutBound layouts = new LayoutBound();
     private final WaitList logRoom;
     private final QueueSize size;
     private final QueueStorage storage;
@@ -74,6 +77,11 @@ final class QueueContext {
 
     AccountContext account() {
         return stream.account();
+    }
+
+    /** See {@link LayoutBound#admit}. */
+    Runnable admitFilters(List<String> patterns) {
+        return layouts.admit(table().layouts(), patterns);
     }
 
     MqttSessionTable table() {

@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.jetstream.state.index.SortedPages;
+import io.penstock.protocol.WildcardLayout;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StreamStore;
@@ -162,6 +163,11 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
     @Override
     public boolean needs(long sequence, String subject) {
         return interest.needs(sequence, subject);
+    }
+
+    /** The layouts of the filters that messages are queued for. */
+    public Set<WildcardLayout> layouts() {
+        return interest.layouts();
     }
 
     /** Counts a message that a limit is about to remove, if it is still needed. */

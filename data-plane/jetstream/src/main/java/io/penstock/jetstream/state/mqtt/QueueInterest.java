@@ -3,8 +3,10 @@ package io.penstock.jetstream.state.mqtt;
 import io.penstock.jetstream.state.index.FilterIndex;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.WildcardLayout;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Tells whether any session needs a queued message, without visiting the sessions. It is derived from them. */
 final class QueueInterest {
@@ -34,6 +36,10 @@ final class QueueInterest {
                 || index.anyMatching(
                         subject,
                         pattern -> pattern.needs(sequence) && !MqttSubscription.excludes(pattern.text, subject));
+    }
+
+    Set<WildcardLayout> layouts() {
+        return index.layouts();
     }
 
     boolean isInFlight(long sequence) {
