@@ -64,10 +64,9 @@ public final class Permissions {
     private final DenyFilter foreignInboxes = DenyFilter.shared(subject -> isForeignInbox(">", subject, null));
     private final DenyFilter forbidden = DenyFilter.shared(subject -> !canSubscribe(subject, null));
     private final Function<String, BitSet> denialsOfSubject = this::denialsMatching;
-    private final Function<String, BitSet> denialsCovering =
-            subject -> denials(entry -> Subjects.isSubset(subject, entry.subject()));
-    private final Function<String, BitSet> allowancesOfSubject = subject -> allowances(subject, isNarrowed(subject));
-    private final Function<String, BitSet> allowancesOfInbox = subject -> allowances(subject, true);
+    private final Function<String, BitSet> denialsCovering = this::denialsCovering;
+    private final Function<String, BitSet> allowancesOfSubject = this::allowancesOfSubject;
+    private final Function<String, BitSet> allowancesOfInbox = this::allowancesOfInbox;
 
     /** @param responses null when replies get no leave of their own */
     public Permissions(SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses) {
@@ -267,6 +266,18 @@ public final class Permissions {
             BitSet covering = answers.of(allowances, subject);
             return covering.intersects(queueAllowances) ? !covering.intersects(ofQueue) : covering.isEmpty();
         });
+    }
+
+    private BitSet denialsCovering(String subject) {
+        return denials(entry -> Subjects.isSubset(subject, entry.subject()));
+    }
+
+    private BitSet allowancesOfSubject(String subject) {
+        return allowances(subject, isNarrowed(subject));
+    }
+
+    private BitSet allowancesOfInbox(String subject) {
+        return allowances(subject, true);
     }
 
     private BitSet allowances(String subject, boolean narrowed) {
