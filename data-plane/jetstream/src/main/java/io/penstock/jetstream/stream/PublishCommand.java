@@ -389,6 +389,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     @Override
     public void drop() {
         stream.ingest().done(cost());
+        stream.uploads().ended(this);
         if (trace != null) {
             trace.refused("the stream is moving or has no leader here; the outcome is not known");
         }

@@ -23,6 +23,7 @@ import io.penstock.jetstream.stream.PublishCommand.Stage;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -71,6 +72,7 @@ final class PublishPipeline {
     /** How many publishes wait for the {@link #check}, within the ingest bound. */
     private int awaitingRegion;
 
+    private int purges;
     private boolean closed;
 
     PublishPipeline(StreamWriter writer, Ownership ownership, PromotionCheck check) {
@@ -324,6 +326,9 @@ final class PublishPipeline {
     private void publishAlone(PublishCommand command) {
         ApiError refused = refusal(command);
         if (refused == null) {
+            refused = writer.uploads().admit(command);
+        }
+        if (refused == null) {
             writer.write(command);
         } else if (command.isRepeat()) {
             // A refusal would tell the producer that a stored message is missing.
@@ -444,8 +449,14 @@ final class PublishPipeline {
         }
     }
 
-    boolean writesFastBatch() {
-        return fastBatches.anyWriting();
+    /** See {@link StreamLeader#countPurge}. */
+    void countPurge(SubjectFilter filter, int change) {
+        writer.uploads().countPurge(filter, change, loop.now());
+        purges += change;
+    }
+
+    boolean hasUnfinishedWrites() {
+        return purges > 0 || fastBatches.anyWriting();
     }
 
     /** An entry is one message of an atomic batch, or the position of a fast batch. */

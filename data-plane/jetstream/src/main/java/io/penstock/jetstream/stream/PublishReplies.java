@@ -182,6 +182,7 @@ final class PublishReplies {
     }
 
     private void sendRefusal(PublishCommand command, byte[] headers, ApiError error) {
+        command.stream().uploads().refused(command, error);
         if (wanted(command.reply())) {
             answer(command, Outcome.REFUSED, headers, pubAcks.refused(error));
         } else {

@@ -26,6 +26,7 @@ import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.jetstream.stream.usage.StreamUsage;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -61,7 +62,6 @@ public final class StreamLeader implements StreamEvents {
     private final long since;
     private final long countedSince;
     private long discarded;
-    private int purges;
 
     /** Whether the parts run. This follows the account's right to JetStream, whatever the {@link Ownership}. */
     private boolean serving;
@@ -129,12 +129,12 @@ public final class StreamLeader implements StreamEvents {
 
     /** Whether a sliced purge or a fast batch has records left to write. */
     public boolean hasUnfinishedWrites() {
-        return purges > 0 || publishes.writesFastBatch();
+        return publishes.hasUnfinishedWrites();
     }
 
-    /** Counts a purge that begins (1) or ends (-1). */
-    public void countPurge(int change) {
-        purges += change;
+    /** Counts a purge that begins (1) or ends (-1). Throws instead if {@link Uploads} forbids it. */
+    public void countPurge(SubjectFilter filter, int change) {
+        publishes.countPurge(filter, change);
     }
 
     /** Removes the open batches, and encodes them for {@link #restoreBatch} on the next leader. */

@@ -25,6 +25,7 @@ public final class StreamWriter {
     private final Ownership ownership;
     private final Ingest ingest;
     private final PublishReplies replies;
+    private final Uploads uploads;
     private final PublishResult result = new PublishResult();
     private long lastTime;
 
@@ -40,6 +41,7 @@ public final class StreamWriter {
         this.admission = admission;
         this.ownership = ownership;
         this.ingest = new Ingest(account, machine.config().storage());
+        this.uploads = new Uploads(machine);
         this.replies = new PublishReplies(account, machine, group.options().domain());
     }
 
@@ -84,6 +86,10 @@ public final class StreamWriter {
 
     PublishReplies replies() {
         return replies;
+    }
+
+    Uploads uploads() {
+        return uploads;
     }
 
     Ingest ingest() {

@@ -51,12 +51,12 @@ final class Purge implements SlicedRequest.Work {
         this.from = Math.max(1, state.firstSequence());
         this.to = below == 0 ? state.lastSequence() : Math.min(state.lastSequence(), below - 1);
         this.leftToKeep = keep;
-        stream.countPurge(1);
+        stream.countPurge(filter, 1);
     }
 
     @Override
     public void close() {
-        stream.countPurge(-1);
+        stream.countPurge(filter, -1);
     }
 
     private boolean isSmall(StreamStore store, StreamState state) {
