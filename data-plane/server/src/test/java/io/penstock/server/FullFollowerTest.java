@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +27,9 @@ class FullFollowerTest {
     private static final long RESERVE_BYTES = DISK_BYTES / 20;
     private static final String CHUNK = "x".repeat(512 << 10);
     private static final int CHUNKS_OF_DISK = (int) (DISK_BYTES / CHUNK.length());
+
+    /** What is published to a stream once a follower is at its reserve. */
+    private static final int CHUNKS_BEYOND = (int) (3 * RESERVE_BYTES / CHUNK.length());
 
     /** What a node may log in errors and warnings about one full disk. */
     private static final int MAX_LOG_LINES = 100;
@@ -85,16 +89,41 @@ class FullFollowerTest {
     }
 
     @Test
-    void aFollowerThatRestartsAtItsReserveReturnsAfterAPurge() throws Exception {
+    void aFollowerThatRestartsBeforeItsCopyFitsReturnsWhenMessagesExpire() throws Exception {
         start(2);
         overfill("S");
+        Path oldest = oldestSegment(2);
+        filler.require("STREAM.PURGE.S", "{\"seq\":40}");
+        await("the removal of a purged segment", () -> !Files.exists(oldest));
 
+        nodes.allowError("the file is missing");
         nodes.kill(2);
         nodes.start(2);
-        other.stream("AFTER", "\"num_replicas\":3");
-        filler.require("STREAM.PURGE.S", "");
+        await("a leader of the metadata", () -> filler.attempt("STREAM.NAMES").has("total"));
+        other.stream("MIRROR", "'num_replicas':3,'mirror':{'name':'OTHER'}");
+        filler.require("STREAM.UPDATE.S", "{'name':'S','num_replicas':3,'max_age':1000000000}");
+        filler.awaitMessages("S", 0);
 
         awaitRecovery("S");
+        await("the mirror's messages on n2", () -> messagesOn(2, "MIRROR") == 10);
+        assertQuietLogs();
+    }
+
+    @Test
+    void aFollowerReturnsWhenAStreamMovesAwayAndThenTakesANewReplica() throws Exception {
+        start(2);
+        other.stream("GROWS", "'num_replicas':1");
+        other.publish("GROWS", 1, 10);
+        overfill("S");
+
+        long stored = filler.require("STREAM.INFO.S", "").at("/state/messages").asLong();
+        other.require("STREAM.UPDATE.GROWS", "{'name':'GROWS','num_replicas':3}");
+        filler.require("STREAM.UPDATE.S", "{'name':'S','num_replicas':1}");
+
+        awaitRecovery("GROWS");
+        assertThat(messagesOn(2, "GROWS")).isEqualTo(10);
+        filler.awaitMessages("S", stored);
+        await("the room of the moved stream", () -> free(2) > DISK_BYTES / 4);
         assertQuietLogs();
     }
 
@@ -144,7 +173,11 @@ class FullFollowerTest {
             }
             return leader.equals("n0") || leader.equals("n1");
         });
-        publish(stream, CHUNKS_OF_DISK);
+        for (int sent = 0; free(2) >= RESERVE_BYTES && !refusesEntries(); sent += 10) {
+            assertThat(sent).isLessThan(CHUNKS_OF_DISK);
+            publish(stream, 10);
+        }
+        publish(stream, CHUNKS_BEYOND);
         assertThat(free(2)).isGreaterThan(RESERVE_BYTES / 2);
         assertThat(nodes.info(0, stream).at("/cluster/replicas"))
                 .filteredOn(replica -> replica.path("name").asText().equals("n2"))
@@ -154,6 +187,11 @@ class FullFollowerTest {
         String created = "OTHER" + messagesOn(0, "OTHER");
         other.stream(created, "\"num_replicas\":3");
         await("the metadata on n2", () -> metadataOf(2) == metadataOf(0));
+    }
+
+    private boolean refusesEntries() {
+        String log = nodes.node(2).log();
+        return log.lastIndexOf("falls behind until") > log.lastIndexOf("takes entries again");
     }
 
     private long metadataOf(int node) throws Exception {
@@ -179,6 +217,15 @@ class FullFollowerTest {
                 .orElse(-1);
     }
 
+    private Path oldestSegment(int node) throws IOException {
+        try (var files = Files.walk(store(node))) {
+            return files.filter(file -> file.toString().contains("/streams/S")
+                            && file.toString().endsWith(".seg"))
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+    }
+
     private boolean hasIndexes(int node, int count) throws IOException {
         try (var files = Files.walk(store(node))) {
             return files.filter(file -> file.toString().endsWith(".idx")).count() >= count;
@@ -192,18 +239,15 @@ class FullFollowerTest {
         }
     }
 
-    /** A slow machine may leave a group without a leader for some seconds, and a publish without an answer. */
     private void publish(String stream, int chunks) {
-        for (int stored = 0, sent = 0; stored < chunks; sent++) {
-            assertThat(sent - stored).as("publishes without an answer").isLessThan(5);
+        for (int i = 0; i < chunks; i++) {
             JsonNode answer = offer(stream);
-            assertThat(answer.has("error")).as("%s", answer).isFalse();
-            stored += answer.has("seq") ? 1 : 0;
+            assertThat(answer.path("seq").asLong()).as("%s", answer).isPositive();
         }
     }
 
     private JsonNode offer(String stream) {
-        return filler.request(stream, null, CHUNK, Duration.ofSeconds(20));
+        return filler.request(stream, null, CHUNK, TestingProcessCluster.PATIENCE);
     }
 
     private static void await(String what, Callable<Boolean> condition) {

@@ -2,6 +2,8 @@ package io.penstock.jetstream.repair;
 
 import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.storage.store.CopyThrottle;
@@ -53,11 +55,10 @@ public final class GroupSnapshots implements Snapshots {
         group = context;
     }
 
-    /** The streams of this replica whose deletion the metadata lists. Waits for the loop. */
+    /** The streams of this replica whose deletion or finished move the metadata records. Waits for the loop. */
     private Set<Long> listDeleted() throws IOException {
         Supplier<Set<Long>> list = () -> group.streams().all().stream()
-                .filter(stream -> !group.assignments().knows(stream)
-                        && group.assignments().wasDeleted(stream))
+                .filter(this::hasLeft)
                 .map(StreamMachine::id)
                 .collect(Collectors.toSet());
         try {
@@ -68,6 +69,17 @@ public final class GroupSnapshots implements Snapshots {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the group's loop does not list its deleted streams", e);
         }
+    }
+
+    private boolean hasLeft(StreamMachine stream) {
+        Assignments view = group.assignments();
+        StreamAssignment now = view.get(stream.account(), stream.config().name());
+        if (now == null || now.generation() != stream.generation()) {
+            return view.wasDeleted(stream);
+        }
+        return now.version() > stream.version()
+                && now.target().isEmpty()
+                && !now.group().equals(group.assignedName());
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class StoreTransfer {
             return 0;
         }
 
-        /** The incarnations of the target's streams whose deletion the cluster has recorded. Asked when room is short. */
+        /** The incarnations of the target's streams that the cluster has deleted or moved away. Asked when room is short. */
         default Set<Long> deletedStreams() throws IOException {
             return Set.of();
         }
@@ -168,6 +168,23 @@ public final class StoreTransfer {
                 Manifest later = client.manifest(name);
                 if (later != null) {
                     segments.removeDeletedIn(new RemoteStream(context, client, name, later, scratch));
+                }
+            }
+        }
+        for (String name : applied.keySet()) {
+            dropDeleted(client, name, scratch);
+        }
+    }
+
+    /** Drops what an earlier attempt has fetched of a stream and the source has deleted since. */
+    private void dropDeleted(CheckpointClient client, String name, Path incoming) throws IOException {
+        StagedStream staged = new StagedStream(context, root, incoming, name);
+        Manifest later = staged.resume(Purpose.CATCH_UP) ? client.manifest(name) : null;
+        if (later != null) {
+            RemoteStream remote = new RemoteStream(context, client, name, later, staged.scratch());
+            for (Manifest.BlockEntry block : staged.blocks()) {
+                if (remote.countLive(block.base(), block.last()) == 0) {
+                    staged.drop(block);
                 }
             }
         }
@@ -350,6 +367,12 @@ public final class StoreTransfer {
                 }
             }
             throw new NoSuchFileException("stream", null, "the source does not have it");
+        } catch (NoRoomException e) {
+            // A snapshot brings the same messages, and neither copy would end if each held half of the room.
+            if (context.disk.isDirectory(root.resolve(INCOMING))) {
+                StoreFiles.deleteTree(context, repair);
+            }
+            throw e;
         } finally {
             release(REPAIR);
         }

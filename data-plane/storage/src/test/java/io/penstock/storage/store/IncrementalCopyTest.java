@@ -335,6 +335,58 @@ class IncrementalCopyTest {
     }
 
     @Test
+    void aCrashAfterMakingRoomCostsOnlyDeletedMessages() throws IOException {
+        Replica source = holding(1500, 1);
+        source.store.purge(SubjectFilter.ALL, 900, 0);
+        source.checkpoint(2).failAfterSegments(2);
+        Replica target = holding(1000, 1);
+        target.disk.capacity(target.usedBytes());
+        assertThatThrownBy(() -> target.catchUp(source)).hasMessageContaining("the link is down");
+
+        target.disk.forceDirectory(target.directory.streamDirectories().getFirst());
+        target.losePower(new Random(1));
+
+        assertThat(target.store.isDamaged(1)).isTrue();
+        assertThat(LongStream.rangeClosed(900, 1000)).allMatch(sequence -> target.store.load(sequence) != null);
+        source.failAfterSegments(Integer.MAX_VALUE);
+        target.catchUp(source);
+        assertThat(target.content()).isEqualTo(source.content());
+        assertThat(target.directory.scrub(_ -> {})).isZero();
+    }
+
+    @Test
+    void aRepairLeavesTheRoomToASnapshot() throws IOException {
+        Replica source = holding(2000, 2);
+        Replica target = holding(0, 1);
+        target.disk.capacity(source.usedBytes() * 5 / 4);
+        source.failAfterSegments(30);
+        assertThatThrownBy(() -> target.catchUp(source)).hasMessageContaining("the link is down");
+        source.failAfterSegments(Integer.MAX_VALUE);
+        assertThatThrownBy(() -> mend(target, source)).hasMessageContaining("no room");
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void makesRoomFromFetchedMessagesThatTheSourceHasDeletedSince() throws IOException {
+        Replica source = holding(0, 2);
+        StreamStore first = source.store;
+        source.store = source.directory.create("acc", "B", STREAM + 1);
+        source.append(2000).checkpoint(2);
+        Replica target = holding(0, 1);
+        target.disk.capacity(200_000);
+        assertThatThrownBy(() -> target.catchUp(source)).hasMessageContaining("no room");
+
+        source.store.purge(SubjectFilter.ALL, 0, 0);
+        source.checkpoint(3).store = first;
+        target.catchUp(source.append(300).checkpoint(3));
+
+        assertThat(target.content()).isEqualTo(source.content());
+    }
+
+    @Test
     void makesNoRoomFromAStreamWithAnotherHistory() throws IOException {
         Replica source = new Replica(4096, false);
         source.clock = 9_000;
