@@ -140,6 +140,19 @@ class RequestTakeoverTest {
     }
 
     @Test
+    void refusesThePurgeOfAnUploadWhoseOnlyNodeWasKilled() {
+        cluster.api("STREAM.CREATE.OBJ_B", "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"]}");
+        cluster.nodes.run(SECOND);
+        List<Message> upload = send("$JS.API.STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.C.old\"}");
+        cluster.nodes.run(SECOND);
+        upload.clear();
+        cluster.crash(cluster.leader("OBJ_B"), false);
+        cluster.nodes.run(10 * SECOND);
+
+        assertThat(upload).singleElement().matches(answer -> answer.payload().contains("10118"));
+    }
+
+    @Test
     void answersThePurgeOfAnUploadAgainThatALeaderGotLongBeforeItWasKilled() {
         cluster.api("STREAM.CREATE.OBJ_B", "{\"name\":\"OBJ_B\",\"subjects\":[\"$O.B.>\"],\"num_replicas\":3}");
         cluster.nodes.run(SECOND);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,39 @@ class PublishOrderWireTest {
     }
 
     @Test
+    void aPutsRequestsAreAnsweredWhenTheOnlyNodeOfItsBucketDies() throws Exception {
+        try (TestingClient client = connect(0, "a")) {
+            client.stream(
+                    "OBJ_ONE",
+                    "'subjects':['$O.ONE.>'],'allow_direct':true,'metadata':{'penstock.leader_reads':'true'}");
+        }
+        int holder = Integer.parseInt(nodes.awaitLeader(0, "OBJ_ONE").substring(1));
+        try (TestingClient client = connect(holder + 1, "a")) {
+            client.awaitMessages("OBJ_ONE", 0);
+            Message absent = publish(client, "$JS.API.DIRECT.GET.OBJ_ONE.$O.ONE.M.name", 1, 0)
+                    .nextMessage(TestingClient.PATIENCE);
+            assertThat(absent.getStatus().getCode()).isEqualTo(404);
+            assertThat(await(publish(client, "$O.ONE.C.upload", 4, 131_072), 4)).noneMatch(ack -> ack.has("error"));
+            nodes.node(holder).signal("STOP");
+            Subscription chunk = publish(client, "$O.ONE.C.upload", 1, 1);
+            Subscription get = publish(client, "$JS.API.DIRECT.GET.OBJ_ONE.$O.ONE.M.name", 1, 0);
+            Subscription purge = client.nats().subscribe(client.nats().createInbox());
+            byte[] filter = "{\"filter\":\"$O.ONE.C.earlier\"}".getBytes(StandardCharsets.UTF_8);
+            client.nats().publish("$JS.API.STREAM.PURGE.OBJ_ONE", purge.getSubject(), filter);
+            client.nats().flush(TestingClient.PATIENCE);
+            nodes.kill(holder);
+
+            assertThat(await(chunk, 1).getFirst().at("/error/err_code").asInt()).isEqualTo(19050);
+            assertThat(get.nextMessage(TestingClient.PATIENCE).getStatus().isNoResponders())
+                    .isTrue();
+            assertThat(purge.nextMessage(TestingClient.PATIENCE)).isNotNull();
+        } finally {
+            nodes.start(holder);
+            nodes.awaitReady();
+        }
+    }
+
+    @Test
     void onlyASubjectWithoutAStreamHasNoResponders() throws Exception {
         create("SECRET", 3);
         try (TestingClient other = connect(0, "b")) {
@@ -172,6 +206,8 @@ class PublishOrderWireTest {
             try {
                 assertThat(errorOf(client, "AWAY")).isEqualTo(19050);
                 assertThat(errorOf(client, "AWAY")).isEqualTo(NOT_TAKEN);
+                client.nats().subscribe("AWAY");
+                assertThat(errorOf(client, "AWAY")).as("beside a subscriber").isEqualTo(NOT_TAKEN);
             } finally {
                 nodes.node(leader).signal("CONT");
                 nodes.node((leader + 2) % 3).signal("CONT");

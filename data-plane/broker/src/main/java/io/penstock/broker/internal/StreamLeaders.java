@@ -20,8 +20,11 @@ public interface StreamLeaders {
     interface Target {
         Key key();
 
-        /** Whether another leader can take over: the stream is replicated, or it is moving. */
-        boolean leaderMayChange();
+        /**
+         * Whether clients' nodes keep its requests until they are answered. They do if another leader can take over, and for
+         * an object bucket on another node, because a put waits until its deadline for a lost answer.
+         */
+        boolean keepsRequests();
 
         /** The last known leader. Null if the stream is gone, or its group has had no quorum for as long as requests wait. */
         Leader leader();

@@ -149,7 +149,7 @@ final class LeafFeed {
         StreamLeaders.Target stream =
                 resender.leaders().find(link.terms().account().name(), subject);
         if (stream == null
-                || !stream.leaderMayChange()
+                || !stream.keepsRequests()
                 || stream.leader() == null
                 || (key.queue() != null
                         && !key.queue().equals(new String(stream.queue(), StandardCharsets.ISO_8859_1)))) {

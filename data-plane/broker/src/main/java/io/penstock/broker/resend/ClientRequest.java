@@ -230,7 +230,12 @@ final class ClientRequest extends OpenRequest {
 
     @Override
     protected void giveUp() {
-        fail(PublishFailure.UNCONFIRMED);
+        if (kind == RequestId.Kind.GET && policy == Policy.REPEATABLE) {
+            // Its client may repeat it, whatever a leader has done.
+            refuse();
+        } else {
+            fail(PublishFailure.UNCONFIRMED);
+        }
     }
 
     /** Returns false if it is no publish whose client waits. Any thread. */

@@ -62,7 +62,7 @@ public abstract class OpenRequest {
         return false;
     }
 
-    /** Tells a client that {@link #awaitsAck} that the outcome is unknown. Any thread. */
+    /** Tells a client that waits for a publish or a get that no answer will come. Any thread. */
     protected void giveUp() {}
 
     /** Tells the client that nobody took it. Any thread. */

@@ -375,7 +375,7 @@ public final class RequestQueue {
 
     /**
      * No leader is known any more. A request that the last one has left unanswered cannot be refused, so the queue waits for the
-     * next leader as after a closed route. Otherwise all waits end.
+     * next leader as after a closed route. So it does for a publish that awaits its answer. Otherwise all waits end.
      *
      * @param mayReturn false if the stream will get no leader again
      * @return whether the queue waits
@@ -383,10 +383,12 @@ public final class RequestQueue {
     public boolean leaderLost(boolean mayReturn, long now) {
         List<Runnable> work = new ArrayList<>(0);
         synchronized (this) {
-            if (mayReturn && !open.isEmpty() && oldest(open).copies > 0) {
-                if (reachable) {
-                    leaderChanged(false, term, now);
-                }
+            if (reachable) {
+                leaderChanged(false, term, now);
+            }
+            if (mayReturn
+                    && !open.isEmpty()
+                    && (oldest(open).copies > 0 || oldest(open).awaitsAck())) {
                 return true;
             }
             closeAll(work, mayReturn, now);

@@ -160,8 +160,11 @@ public final class Resends implements LeaderRouter.Resender {
         /** Null if the stream has no leader to wait for. */
         StreamSender of(Router router, Envelope message, Target stream) {
             StreamSender sender = byStream.get(stream.key());
-            if (sender == null && stream.leaderMayChange() && stream.leader() != null) {
-                sender = new StreamSender(node.identity().name(), router, identity, message.account(), stream, this);
+            String self = node.identity().name();
+            if (sender == null
+                    && stream.keepsRequests()
+                    && (stream.leader() != null || StreamSender.awaitsLeader(self, router, message, stream))) {
+                sender = new StreamSender(self, router, identity, message.account(), stream, this);
                 byStream.put(stream.key(), sender);
                 schedule();
             }

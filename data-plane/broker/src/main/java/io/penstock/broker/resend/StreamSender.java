@@ -84,7 +84,7 @@ final class StreamSender {
 
     /** Returns false if the message is left to ordinary routing. */
     boolean take(Envelope message, Target current, long now) {
-        if (!prepare(message, current, now)) {
+        if (!prepare(message, current, now) && !awaitsLeader(self, router, message, current)) {
             return false;
         }
         RequestId.Kind kind = ClientRequest.kindOf(message);
@@ -139,6 +139,20 @@ final class StreamSender {
     }
 
     /**
+     * Whether a publish waits although its stream has had no leader for a while. Ordinary routing would leave it without an
+     * answer if it reached a subscriber or a leader that hangs.
+     */
+    static boolean awaitsLeader(String self, Router router, Envelope message, Target stream) {
+        return stream.keepsRequests()
+                && !message.replySlice().isEmpty()
+                && LeaderRouter.isPublish(message)
+                && ClientRequest.policyOf(message, RequestId.Kind.PUBLISH) == Policy.REPEATABLE
+                && stream.mayGetLeader()
+                && stream.isMember(self)
+                && router.leaders().hasInterest(message);
+    }
+
+    /**
      * Charges for a copy of the message. A publisher that is then paused may go beyond the spare memory, because the copy
      * only takes the place of its connection's next message.
      */
@@ -171,7 +185,7 @@ final class StreamSender {
         stream = current;
         boolean hasLeader = followLeader(now);
         queue.holdAfter(others.oldestOfClosedConnections(stream.key(), now));
-        return hasLeader && (stream.leaderMayChange() || queue.hasOpenRequests());
+        return hasLeader && (stream.keepsRequests() || queue.hasOpenRequests());
     }
 
     private void noteLeader(Envelope message) {

@@ -107,6 +107,12 @@ public final class LeaderRouter {
         return plan.stream;
     }
 
+    /** Whether anybody subscribes to the message's subject, here or elsewhere. */
+    public boolean hasInterest(Envelope message) {
+        DeliveryPlan plan = plan(message);
+        return plan.plain.length + plan.groups.length + plan.links.length + plan.nodes.length > 0;
+    }
+
     public static boolean isPublish(Envelope message) {
         return !message.subjectSlice().startsWith(JETSTREAM);
     }

@@ -142,6 +142,8 @@ public final class ClusterLeaders implements StreamLeaders {
         /** Null for a replicated stream. */
         private final Leader solo;
 
+        private final boolean isRemoteBucket;
+
         KnownStream(Name name, Object version, StreamAssignment assignment) {
             this.name = name;
             this.version = version;
@@ -157,6 +159,8 @@ public final class ClusterLeaders implements StreamLeaders {
                     .getBytes(StandardCharsets.ISO_8859_1);
             String node = SoloNames.node(assignment.group());
             this.solo = node == null ? null : new Leader(assignment.group(), node, 0);
+            this.isRemoteBucket = Failover.firstName(assignment.config()).startsWith("OBJ_")
+                    && !hosts.control().options().serverName().equals(node);
         }
 
         boolean isCurrent() {
@@ -182,8 +186,8 @@ public final class ClusterLeaders implements StreamLeaders {
         }
 
         @Override
-        public boolean leaderMayChange() {
-            return solo == null || !assignment.target().isEmpty();
+        public boolean keepsRequests() {
+            return solo == null || !assignment.target().isEmpty() || isRemoteBucket;
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.ApiCall;
@@ -135,6 +136,26 @@ public final class RequestTakeover {
         offline.forEach(node -> offlineSince.putIfAbsent(node, now));
         lastHeard.keySet().retainAll(machine.state().members());
         machine.state().members().stream().filter(rpc::hears).forEach(node -> lastHeard.put(node, now));
+        if (!offline.isEmpty() && machine.leading()) {
+            List.copyOf(skipped.accounts()).forEach(account -> refuseOfflinePurges(account, now));
+        }
+    }
+
+    /** A bucket whose only node is lost gets no new leader. A purge that came later has usually been refused already. */
+    private void refuseOfflinePurges(String account, long now) {
+        for (Entry entry : List.copyOf(skipped.of(account))) {
+            ApiCall call = entry.call;
+            StreamAssignment bucket = entry.bucket == SkippedRequests.NO_BUCKET
+                    ? null
+                    : machine.state().stream(account, ApiSubjects.leaderOf(call.subject()));
+            Long since = bucket == null ? null : offlineSince.get(SoloNames.node(bucket.group()));
+            if (since != null
+                    && (call.heard() <= since || now - call.heard() > MAX_AGE_NANOS)
+                    && skipped.remove(entry)
+                    && call.account().client() != null) {
+                Responder.error(call, ResponseTypes.of(call.subject()), JsError.STREAM_OFFLINE.of());
+            }
+        }
     }
 
     /** The members that may have run a kept request: all but those that went offline before it arrived. */
