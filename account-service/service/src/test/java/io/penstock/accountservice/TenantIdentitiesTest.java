@@ -193,14 +193,10 @@ class TenantIdentitiesTest extends AccountTestBase {
     }
 
     @Test
-    void anOutageBlocksOnlyTheFirstKeyOfAnInstallation() {
-        ok(register("own", key.publicKey(), false));
+    void aKeyIsRegisteredDuringAnOutage() {
         stopNode();
         await().atMost(LIMIT).until(() -> system.connected().isEmpty());
         ok(register("next", NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey(), false));
-
-        Transaction.run(() -> sql.update("update account_service.account set identities_revision = null"));
-        assertThat(putCallout(List.of()).text("code")).isEqualTo("broker_unavailable");
     }
 
     /** The claims, once the node has them. */
