@@ -112,18 +112,23 @@ class FullFollowerTest {
     @Test
     void aFollowerReturnsWhenAStreamMovesAwayAndThenTakesANewReplica() throws Exception {
         start(2);
-        other.stream("GROWS", "'num_replicas':1");
-        other.publish("GROWS", 1, 10);
+        filler.stream("GROWS", "'placement':{'tags':['az:a']}");
+        filler.require("STREAM.UPDATE.GROWS", "{'name':'GROWS'}");
+        filler.publish("GROWS", 1, 10);
         overfill("S");
 
         long stored = filler.require("STREAM.INFO.S", "").at("/state/messages").asLong();
-        other.require("STREAM.UPDATE.GROWS", "{'name':'GROWS','num_replicas':3}");
+        String grow = "{'name':'GROWS','num_replicas':3}";
+        assertThat(filler.ask("STREAM.UPDATE.GROWS", grow).toString()).contains("insufficient storage");
         filler.require("STREAM.UPDATE.S", "{'name':'S','num_replicas':1}");
 
-        awaitRecovery("GROWS");
-        assertThat(messagesOn(2, "GROWS")).isEqualTo(10);
         filler.awaitMessages("S", stored);
         await("the room of the moved stream", () -> free(2) > DISK_BYTES / 4);
+        await(
+                "room for a new replica",
+                () -> filler.ask("STREAM.UPDATE.GROWS", grow).has("config"));
+        awaitRecovery("GROWS");
+        assertThat(messagesOn(2, "GROWS")).isEqualTo(10);
         assertQuietLogs();
     }
 
