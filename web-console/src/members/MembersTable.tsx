@@ -17,7 +17,7 @@ import { Listing } from '../ui/Listing';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
 import { RemoveMemberDialog } from './RemoveMemberDialog';
-import { readSecrets, useSecretsChoice } from './SecretsChoice';
+import { readSecrets, useSecretsChoice } from '../ui/SecretsChoice';
 
 interface Props {
   query: UseQueryResult<Member[]>;

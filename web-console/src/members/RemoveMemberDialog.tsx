@@ -5,7 +5,7 @@ import { useQuery } from '../api/use-query';
 import { useOrgHere } from '../frame/here';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
-import { readSecrets, useSecretsChoice } from './SecretsChoice';
+import { readSecrets, useSecretsChoice } from '../ui/SecretsChoice';
 
 /** Removes a member, or oneself. */
 export function RemoveMemberDialog({ member, onClose }: { member: Member; onClose: () => void }) {

@@ -6,7 +6,7 @@ import { useQuery } from '../api/use-query';
 import { useOrgHere } from '../frame/here';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
-import { readSecrets, useSecretsChoice } from './SecretsChoice';
+import { readSecrets, useSecretsChoice } from '../ui/SecretsChoice';
 
 interface Props {
   assignment: RoleAssignment;

@@ -6,7 +6,7 @@ import type { Me } from '../api/types';
 import { loginUrl } from '../frame/session';
 import { passwordProblem } from '../lib/password';
 import { type CallStatus, useCall } from '../lib/use-call';
-import { type Answer, SecretsQuestion, UNDECIDED } from '../members/SecretsChoice';
+import { type Answer, SecretsQuestion, UNDECIDED } from '../ui/SecretsChoice';
 import { Button } from '../ui/Button';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';

@@ -4,9 +4,9 @@ import { api } from '../api/client';
 import type { components } from '../api/schema';
 import { fromNow } from '../lib/format';
 import { useNow } from '../lib/use-now';
-import { Choice } from '../ui/Field';
-import { CheckField } from '../ui/FormFields';
-import { Listing } from '../ui/Listing';
+import { Choice } from './Field';
+import { CheckField } from './FormFields';
+import { Listing } from './Listing';
 
 export type Secret = components['schemas']['MemberSecret'];
 
