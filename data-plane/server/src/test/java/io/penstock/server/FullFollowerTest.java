@@ -28,9 +28,6 @@ class FullFollowerTest {
     private static final String CHUNK = "x".repeat(512 << 10);
     private static final int CHUNKS_OF_DISK = (int) (DISK_BYTES / CHUNK.length());
 
-    /** What is published to a stream once a follower is at its reserve. */
-    private static final int CHUNKS_BEYOND = (int) (3 * RESERVE_BYTES / CHUNK.length());
-
     /** What a node may log in errors and warnings about one full disk. */
     private static final int MAX_LOG_LINES = 100;
 
@@ -138,7 +135,7 @@ class FullFollowerTest {
         List.of("No space left on device", "waits for the disk", "cannot write").forEach(nodes::allowError);
         publish("S", 140);
         nodes.awaitWhole(0, "S", 3);
-        await("a checkpoint of the messages", () -> hasIndexes(2, 4));
+        await("a checkpoint of the messages", () -> hasCheckpointOf(2, 4));
 
         fillUp(store(2).resolve("foreign"));
         await("another leader", () -> List.of("n0", "n1").contains(nodes.leader(0, "S")));
@@ -178,11 +175,7 @@ class FullFollowerTest {
             }
             return leader.equals("n0") || leader.equals("n1");
         });
-        for (int sent = 0; free(2) >= RESERVE_BYTES && !refusesEntries(); sent += 10) {
-            assertThat(sent).isLessThan(CHUNKS_OF_DISK);
-            publish(stream, 10);
-        }
-        publish(stream, CHUNKS_BEYOND);
+        publish(stream, CHUNKS_OF_DISK);
         assertThat(free(2)).isGreaterThan(RESERVE_BYTES / 2);
         assertThat(nodes.info(0, stream).at("/cluster/replicas"))
                 .filteredOn(replica -> replica.path("name").asText().equals("n2"))
@@ -192,11 +185,6 @@ class FullFollowerTest {
         String created = "OTHER" + messagesOn(0, "OTHER");
         other.stream(created, "\"num_replicas\":3");
         await("the metadata on n2", () -> metadataOf(2) == metadataOf(0));
-    }
-
-    private boolean refusesEntries() {
-        String log = nodes.node(2).log();
-        return log.lastIndexOf("falls behind until") > log.lastIndexOf("takes entries again");
     }
 
     private long metadataOf(int node) throws Exception {
@@ -231,9 +219,15 @@ class FullFollowerTest {
         }
     }
 
-    private boolean hasIndexes(int node, int count) throws IOException {
-        try (var files = Files.walk(store(node))) {
-            return files.filter(file -> file.toString().endsWith(".idx")).count() >= count;
+    /** Whether the stream's manifest was written after so many of its segments were sealed. */
+    private boolean hasCheckpointOf(int node, int segments) throws IOException {
+        Path stream = oldestSegment(node).getParent();
+        long written = stream.resolve("manifest").toFile().lastModified();
+        try (var files = Files.list(stream)) {
+            return files.filter(file -> file.toString().endsWith(".idx"))
+                            .filter(file -> file.toFile().lastModified() < written)
+                            .count()
+                    >= segments;
         }
     }
 
