@@ -213,6 +213,10 @@ class FailoverWireTest {
         west.stream("S", mirrorOf("M"));
         west.awaitMessages("S", published);
         restoreAll(backUp(west, "S"), backUp(east, "M"));
+        // A standby that was restored together with its origin stops, and is replaced.
+        west.await("STREAM.INFO.S", "/failover/stopped", true);
+        west.require("STREAM.DELETE.S", "");
+        west.stream("S", mirrorOf("M"));
         west.awaitMessages("S", published);
         west.require("STREAM.PROMOTE.S", "");
         assertThat(birthOf(west, "S")).isEqualTo(birth);
