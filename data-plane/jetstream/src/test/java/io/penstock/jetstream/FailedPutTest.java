@@ -86,6 +86,7 @@ class FailedPutTest {
         assertThat(describe(3).has("error")).isFalse();
         assertThat(purge("old")).isZero();
         assertThat(node.payloads("OBJ_B")).containsExactly(CHUNK, CHUNK, CHUNK, description("new", 3));
+        assertThat(node.stream("OBJ_B").ingest().bytes()).isZero();
     }
 
     @Test
@@ -97,10 +98,70 @@ class FailedPutTest {
         node.crash();
 
         assertThat(purge("new")).isEqualTo(10110);
+        assertThat(node.payloads("OBJ_B")).containsExactly(CHUNK, "{\"name\":\"other\"}", description("new", 1));
 
         node.publish("$O.B.M.o", "{\"name\":\"o\",\"nuid\":\"new\",\"chunks\":0,\"deleted\":true}", ROLLUP);
         assertThat(purge("new")).isZero();
         assertThat(node.payloads("OBJ_B")).doesNotContain(CHUNK);
+    }
+
+    @Test
+    void aRefusedPurgeOfARenamedOrUpdatedObjectRemovesNothing() {
+        createWithAnObject("");
+        node.publish("$O.B.M.o", description("old", 1), ROLLUP);
+        node.publish("$O.B.M.renamed", description("old", 1), ROLLUP);
+
+        assertThat(purge("old")).isEqualTo(10110);
+
+        assertThat(node.payloads("OBJ_B")).contains("earlier");
+    }
+
+    /** A rename by nats.net keeps the description of the former name. */
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anObjectThatNatsNetHasRenamedCanBeDeletedOrReplaced(boolean deleted) {
+        createWithAnObject("");
+        node.publish("$O.B.M.renamed", description("old", 1), ROLLUP);
+        sendChunks(1);
+
+        String next = deleted ? "{\"nuid\":\"old\",\"deleted\":true}" : description("new", 1);
+        node.publish("$O.B.M.renamed", next, ROLLUP);
+
+        assertThat(purge("old")).isZero();
+        assertThat(node.payloads("OBJ_B")).doesNotContain("earlier");
+    }
+
+    @Test
+    void theChunksOfAnObjectThatIsNotWholeCanBePurged() {
+        createWithAnObject("");
+        sendChunks(2);
+        describe(2);
+        node.api("STREAM.MSG.DELETE.OBJ_B", "{\"seq\":3}");
+
+        assertThat(purge("new")).isZero();
+
+        assertThat(node.payloads("OBJ_B")).contains("earlier").doesNotContain(CHUNK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"$O.B.>", "$O.B.C.*", "$O.B.M.o", "$O.other.C.old"})
+    void aPublishersOwnHeaderCannotWidenThePurge(String replaced) {
+        createWithAnObject("");
+        sendChunks(1);
+        node.publish("$O.B.M.second", description("new", 1), "Penstock-Replaces", replaced);
+
+        assertThat(purge("new")).isEqualTo(10110);
+
+        assertThat(node.payloads("OBJ_B")).hasSize(4);
+    }
+
+    @Test
+    void aDescriptionThatJustFitsReplacesTheObject() {
+        int size = description("new", 1).length() + "NATS/1.0\r\nNats-Rollup: sub\r\n\r\n".length();
+        createWithAnObject(",\"max_msg_size\":" + size);
+        node.publish("$O.B.C.new", "later");
+
+        assertThat(describe(1).has("error")).isFalse();
     }
 
     @ParameterizedTest
@@ -117,6 +178,6 @@ class FailedPutTest {
         node.loop.runAll();
 
         assertThat(node.payloads("OBJ_B"))
-                .isIn(List.of("earlier", description("old", 1)), List.of("earlier", CHUNK, description("new", 1)));
+                .isIn(List.of("earlier", description("old", 1)), List.of(CHUNK, description("new", 1)));
     }
 }

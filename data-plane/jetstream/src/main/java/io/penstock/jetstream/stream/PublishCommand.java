@@ -77,9 +77,12 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
 
     private final String subject;
     private final String reply;
-    private final byte[] record;
-    private final int headersOffset;
-    private final int payloadOffset;
+    private byte[] record;
+    private int headersOffset;
+    private int payloadOffset;
+
+    /** Null unless {@link Uploads} counts the message. */
+    Uploads.Part uploadPart;
 
     /** The atomic batch it belongs to, or null. */
     private final BatchPart batch;
@@ -561,6 +564,18 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     @Override
     public int payloadOffset() {
         return payloadOffset;
+    }
+
+    /** Replaces the headers to store. Only before the record goes to the log. */
+    void setHeaders(byte[] headers) {
+        int head = headersOffset - ByteWriter.varintBytes(headersLength());
+        int payload = payloadLength();
+        ByteWriter out = new ByteWriter(record.length + headers.length).raw(record, 0, head);
+        byte[] changed = out.block(headers).raw(record, payloadOffset, payload).toBytes();
+        stream.ingest().grow(changed.length - record.length);
+        record = changed;
+        payloadOffset = changed.length - payload;
+        headersOffset = payloadOffset - headers.length;
     }
 
     int payloadLength() {

@@ -23,7 +23,6 @@ import io.penstock.jetstream.stream.PublishCommand.Stage;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -450,9 +449,12 @@ final class PublishPipeline {
     }
 
     /** See {@link StreamLeader#countPurge}. */
-    void countPurge(SubjectFilter filter, int change) {
-        writer.uploads().countPurge(filter, change, loop.now());
+    void countPurge(int change) {
         purges += change;
+    }
+
+    Uploads uploads() {
+        return writer.uploads();
     }
 
     boolean hasUnfinishedWrites() {

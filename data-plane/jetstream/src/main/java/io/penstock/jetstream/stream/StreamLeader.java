@@ -26,7 +26,6 @@ import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.jetstream.stream.usage.StreamUsage;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -132,9 +131,13 @@ public final class StreamLeader implements StreamEvents {
         return publishes.hasUnfinishedWrites();
     }
 
-    /** Counts a purge that begins (1) or ends (-1). Throws instead if {@link Uploads} forbids it. */
-    public void countPurge(SubjectFilter filter, int change) {
-        publishes.countPurge(filter, change);
+    /** Counts a purge that begins (1) or ends (-1). */
+    public void countPurge(int change) {
+        publishes.countPurge(change);
+    }
+
+    public Uploads uploads() {
+        return publishes.uploads();
     }
 
     /** Removes the open batches, and encodes them for {@link #restoreBatch} on the next leader. */

@@ -41,7 +41,7 @@ public final class StreamWriter {
         this.admission = admission;
         this.ownership = ownership;
         this.ingest = new Ingest(account, machine.config().storage());
-        this.uploads = new Uploads(machine);
+        this.uploads = new Uploads(machine, group.loop());
         this.replies = new PublishReplies(account, machine, group.options().domain());
     }
 

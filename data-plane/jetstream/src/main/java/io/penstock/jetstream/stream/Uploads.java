@@ -1,14 +1,16 @@
 package io.penstock.jetstream.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.ObjectDescription;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.DiscardPolicy;
-import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -19,27 +21,25 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a failed put from destroying an object. Owned by the loop of the bucket's leader.
  *
- * <p>nats.go sends the description, which replaces the earlier version, without waiting for the chunks. After any error,
- * libraries purge the chunks, even if only an acknowledgement was lost. So the leader refuses a description whose chunks
- * are not all stored or sure to be, and the purge of chunks that a new description names.
+ * <p>nats.go sends the description, which replaces the earlier version, without waiting for the chunks. So the leader refuses
+ * a description whose chunks are not all stored or sure to be. After any error, libraries purge the chunks, even if only an
+ * acknowledgement was lost. So the leader tells a purge whether they belong to a new object, and which upload that replaced.
+ *
+ * <p>It holds memory only for running purges, and for messages that their stream's ingest has charged to the account.
  */
-final class Uploads {
-    private static final String PREFIX = "$O.";
-    private static final String CHUNKS = ".C.";
-    private static final String DESCRIPTIONS = ".M.";
+public final class Uploads {
+    /** On a stored description: the subject of the chunks of the version that it replaced. */
+    private static final String REPLACES = "Penstock-Replaces";
 
-    /** A larger description is not parsed, and so not protected. */
-    private static final int MAX_DESCRIPTION_BYTES = 64 << 10;
+    /** A description with more bytes of headers gets no further one. */
+    private static final int MAX_HEADER_BYTES = 4 << 10;
 
     /** A purge looks for its description among so many messages after the last chunk, and reads so many of them. */
     private static final int MAX_SEARCHED = 4_096;
@@ -49,34 +49,40 @@ final class Uploads {
     /** A client that has lost its connection purges once it has another. Older objects cost a purge one read. */
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private static final int MAX_REFUSALS = 256;
+    /** For so long, a chunk's refusal is given as the reason why chunks are missing. */
+    private static final long CAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A message on its way into the log: one of an upload's chunks, or the description that names {@code chunks} of them. */
-    private record Part(String upload, long chunks) {
-        boolean isDescription() {
-            return chunks > 0;
-        }
-    }
+    /**
+     * A message on its way into the log.
+     *
+     * @param counts where it is counted under its upload; null if it belongs to none
+     */
+    record Part(Map<String, Integer> counts, String upload, long bytes) {}
+
+    /** A whole object that was put recently. {@code replaced} is the upload of its earlier version, or null. */
+    public record NewObject(String replaced) {}
 
     private final StreamMachine machine;
+    private final GroupLoop loop;
     private final boolean bucket;
 
-    /** A message that belongs to no upload maps to null. */
-    private final IdentityHashMap<PublishCommand, Part> arriving = new IdentityHashMap<>(0);
-
+    private int arriving;
     private long arrivingBytes;
 
-    /** How many are on their way, by the subject of the upload's chunks. */
-    private final Map<String, Integer> chunks = new HashMap<>();
+    /** How many are on their way, by the subject of the upload's chunks. A hash table would keep its size after a burst. */
+    private final Map<String, Integer> chunks = new TreeMap<>();
 
-    private final Map<String, Integer> descriptions = new HashMap<>();
-    private final Map<String, Integer> purges = new HashMap<>();
+    private final Map<String, Integer> descriptions = new TreeMap<>();
+    private final Map<String, Integer> purges = new TreeMap<>();
 
-    /** Why chunks of the latest uploads were refused. nats.go reports only its last error, which is the description's. */
-    private final SequencedMap<String, ApiError> refusals = new LinkedHashMap<>();
+    /** Why a chunk was last refused, or null. nats.go reports only its last error, which is the description's. */
+    private ApiError cause;
 
-    Uploads(StreamMachine machine) {
+    private long causeTime;
+
+    Uploads(StreamMachine machine, GroupLoop loop) {
         this.machine = machine;
+        this.loop = loop;
         this.bucket = Failover.firstName(machine.config()).startsWith("OBJ_");
     }
 
@@ -90,47 +96,64 @@ final class Uploads {
             // The log stores nothing for a publish that it has seen.
             return null;
         }
-        Part part = partOf(command);
-        ApiError refusal = part != null && part.isDescription() ? refusalOf(part) : null;
-        if (refusal == null) {
-            arriving.put(command, part);
-            count(command, part, 1);
+        ObjectDescription description = describedBy(command);
+        if (description != null && description.chunks() > 0) {
+            ApiError refusal = refusalOf(description);
+            if (refusal != null) {
+                return refusal;
+            }
+            noteReplaced(command, description);
+            begin(command, descriptions, description.upload());
+        } else if (fits(command.headersLength() + command.payloadLength())) {
+            begin(command, ObjectDescription.isChunk(command.subject()) ? chunks : null, command.subject());
+        } else {
+            refused(command, JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.of());
         }
-        return refusal;
+        return null;
+    }
+
+    private void begin(PublishCommand command, Map<String, Integer> counts, String upload) {
+        long bytes =
+                machine.store().sizeOf(command.subject().length(), command.headersLength(), command.payloadLength());
+        command.uploadPart = new Part(counts, upload, bytes);
+        count(command.uploadPart, 1);
     }
 
     void ended(PublishCommand command) {
-        if (bucket && arriving.containsKey(command)) {
-            count(command, arriving.remove(command), -1);
+        if (command.uploadPart != null) {
+            count(command.uploadPart, -1);
+            command.uploadPart = null;
         }
     }
 
     void refused(PublishCommand command, ApiError error) {
-        if (bucket && prefixOf(command.subject(), CHUNKS) != null) {
-            refusals.put(command.subject(), error);
-            if (refusals.size() > MAX_REFUSALS) {
-                refusals.pollFirstEntry();
-            }
+        if (bucket && ObjectDescription.isChunk(command.subject())) {
+            cause = error;
+            causeTime = loop.steady();
         }
     }
 
-    /** Counts a purge that begins (1) or ends (-1). Throws instead if it would take a new object's chunks. */
-    void countPurge(SubjectFilter filter, int change, long now) {
+    /** The upload whose chunks are all that this filter matches, or null. */
+    public String uploadOf(SubjectFilter filter) {
         String subject = bucket && filter.isLiteral() ? filter.patterns().getFirst() : "";
-        if (prefixOf(subject, CHUNKS) == null) {
-            return;
-        }
-        if (change > 0 && (descriptions.containsKey(subject) || isDescribed(subject, now))) {
-            throw JsError.STREAM_PURGE_FAILED.raise("the chunks belong to an object; delete the object instead");
-        }
-        add(purges, subject, change);
+        return ObjectDescription.isChunk(subject) ? subject : null;
     }
 
-    private void count(PublishCommand command, Part part, int change) {
-        arrivingBytes += change
-                * machine.store().sizeOf(command.subject().length(), command.headersLength(), command.payloadLength());
-        if (part != null) {
-            add(part.isDescription() ? descriptions : chunks, part.upload, change);
+    /** Counts a purge of an upload that begins (1) or ends (-1). */
+    public void countPurge(String upload, int change) {
+        add(purges, upload, change);
+    }
+
+    /** Whether a description of this upload is on its way into the log. */
+    public boolean awaitsDescription(String upload) {
+        return descriptions.containsKey(upload);
+    }
+
+    private void count(Part part, int change) {
+        arriving += change;
+        arrivingBytes += change * part.bytes;
+        if (part.counts != null) {
+            add(part.counts, part.upload, change);
         }
     }
 
@@ -138,31 +161,33 @@ final class Uploads {
         counts.merge(upload, change, (before, more) -> before + more == 0 ? null : before + more);
     }
 
-    private Part partOf(PublishCommand command) {
-        if (prefixOf(command.subject(), CHUNKS) != null) {
-            int most = machine.config().maxMsgSize();
-            if (most < 0 || command.headersLength() + command.payloadLength() <= most) {
-                return new Part(command.subject(), 0);
-            }
-            refused(command, JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.of());
-            return null;
-        }
-        String prefix = prefixOf(command.subject(), DESCRIPTIONS);
-        byte[] record = command.record();
-        return prefix == null || command.payloadLength() > MAX_DESCRIPTION_BYTES
-                ? null
-                : described(prefix, Arrays.copyOfRange(record, command.payloadOffset(), record.length));
+    private boolean fits(int bytes) {
+        return machine.config().maxMsgSize() < 0 || bytes <= machine.config().maxMsgSize();
     }
 
-    private ApiError refusalOf(Part description) {
-        SubjectState held = machine.store().subject(description.upload);
-        long stored = held == null ? 0 : held.messages();
-        if (purges.containsKey(description.upload)
-                || stored + chunks.getOrDefault(description.upload, 0) < description.chunks) {
-            return refusals.getOrDefault(
-                    description.upload, JsError.STREAM_STORE_FAILED.of("not all chunks of the object are stored"));
+    private static ObjectDescription describedBy(PublishCommand command) {
+        byte[] record = command.record();
+        return ObjectDescription.isDescription(command.subject())
+                        && command.payloadLength() <= ObjectDescription.MAX_BYTES
+                ? ObjectDescription.parse(
+                        command.subject(), Arrays.copyOfRange(record, command.payloadOffset(), record.length))
+                : null;
+    }
+
+    private long stored(String upload) {
+        SubjectState held = machine.store().subject(upload);
+        return held == null ? 0 : held.messages();
+    }
+
+    private ApiError refusalOf(ObjectDescription description) {
+        String upload = description.upload();
+        long stored = stored(upload);
+        if (purges.containsKey(upload) || stored + chunks.getOrDefault(upload, 0) < description.chunks()) {
+            return cause != null && loop.steady() - causeTime < CAUSE_NANOS
+                    ? cause
+                    : JsError.STREAM_STORE_FAILED.of("not all chunks of the object are stored");
         }
-        return stored >= description.chunks ? null : limitAhead();
+        return stored >= description.chunks() ? null : limitAhead();
     }
 
     /** The limit at which the log may refuse a message that is on its way, or null. */
@@ -172,7 +197,7 @@ final class Uploads {
         if (config.discard() != DiscardPolicy.NEW) {
             return null;
         }
-        if (config.maxMsgs() > 0 && store.state().messages() + arriving.size() > config.maxMsgs()) {
+        if (config.maxMsgs() > 0 && store.state().messages() + arriving > config.maxMsgs()) {
             return JsError.STREAM_STORE_FAILED.of("maximum messages exceeded");
         }
         return config.maxBytes() > 0 && store.bytes() + arrivingBytes > config.maxBytes()
@@ -180,70 +205,85 @@ final class Uploads {
                 : null;
     }
 
-    /** Whether a recent description that follows an upload's chunks names them. */
-    private boolean isDescribed(String upload, long now) {
+    /** The rollup removes the only record of the earlier version's chunks, so the new description takes it over. */
+    private void noteReplaced(PublishCommand command, ObjectDescription description) {
+        SubjectState held = machine.store().subject(command.subject());
+        if (held == null || command.headersLength() > MAX_HEADER_BYTES) {
+            return;
+        }
+        byte[] headers = Arrays.copyOfRange(command.record(), command.headersOffset(), command.payloadOffset());
+        StoredMessage last = "sub".equals(Headers.value(headers, "Nats-Rollup")) ? load(held.lastSequence()) : null;
+        ObjectDescription earlier = last == null ? null : ObjectDescription.parse(command.subject(), last.payload());
+        if (earlier != null && !earlier.upload().equals(description.upload()) && stored(earlier.upload()) > 0) {
+            byte[] noted = HeaderEdits.set(headers, REPLACES, earlier.upload());
+            if (fits(noted.length + command.payloadLength())) {
+                command.setHeaders(noted);
+            }
+        }
+    }
+
+    /**
+     * The object that an upload's chunks make up, or null. The latest description that names the upload decides, because a
+     * rename by nats.net leaves the description of the former name behind.
+     */
+    public NewObject newObjectOf(String upload) {
         StreamStore store = machine.store();
         SubjectState held = store.subject(upload);
         if (held == null) {
-            return false;
+            return null;
         }
-        String prefix = prefixOf(upload, CHUNKS);
-        SubjectFilter filter = SubjectFilter.of(prefix + DESCRIPTIONS + ">");
+        SubjectFilter filter = SubjectFilter.of(ObjectDescription.allBeside(upload));
         long sequence = held.lastSequence();
         long end = store.sliceEnd(sequence, MAX_SEARCHED);
         long bytes = 0;
+        NewObject found = null;
         for (int read = 0; read < MAX_READ && bytes < JetStreamJson.MAX_REQUEST_BYTES && sequence < end; read++) {
             sequence = store.nextSequence(filter, sequence + 1, end);
             if (sequence == 0) {
-                return false;
+                break;
             }
             StoredMessage message = load(sequence);
             if (message == null) {
                 continue;
             }
-            if (now - message.timestampNanos() > RECENT_NANOS) {
-                return false;
+            if (loop.now() - message.timestampNanos() > RECENT_NANOS) {
+                break;
             }
             bytes += message.payload().length;
-            Part part = described(prefix, message.payload());
-            if (part != null && part.upload.equals(upload) && store.isLastOfSubject(sequence)) {
-                return true;
+            ObjectDescription description = ObjectDescription.parse(message.subject(), message.payload());
+            String replaced = replacedBy(message, upload);
+            boolean namesIt = description != null && description.upload().equals(upload);
+            if (upload.equals(replaced) || (namesIt && description.deleted())) {
+                found = null;
+            } else if (namesIt && isWhole(description, held) && store.isLastOfSubject(sequence)) {
+                found = new NewObject(replaced);
             }
         }
-        return false;
+        return found;
+    }
+
+    private static boolean isWhole(ObjectDescription description, SubjectState held) {
+        return description.chunks() > 0 && held.messages() >= description.chunks();
+    }
+
+    /** A publisher can set the header too, so it counts only if it names one upload of the same bucket. */
+    private static String replacedBy(StoredMessage description, String upload) {
+        String replaced = Headers.value(description.headers(), REPLACES);
+        return replaced != null
+                        && Subjects.isValidLiteral(replaced)
+                        && ObjectDescription.isChunk(replaced)
+                        && ObjectDescription.allBeside(replaced).equals(ObjectDescription.allBeside(upload))
+                ? replaced
+                : null;
     }
 
     /** Null for a description that is too large, archived or unreadable. */
     private StoredMessage load(long sequence) {
         try {
             StreamStore store = machine.store();
-            return store.storedSize(sequence) > MAX_DESCRIPTION_BYTES ? null : store.load(sequence);
+            return store.storedSize(sequence) > ObjectDescription.MAX_BYTES ? null : store.load(sequence);
         } catch (NotCachedException | DamagedMessageException | ReadFailedException _) {
             return null;
         }
-    }
-
-    /** Null unless the text describes an object with chunks. Links, deleted and empty objects have none. */
-    private static Part described(String prefix, byte[] json) {
-        try {
-            JsonNode object = JetStreamJson.read(json, JsonNode.class, false);
-            long chunks = object.path("chunks").asLong();
-            String nuid = object.path("nuid").asText();
-            boolean isLink = object.path("options").hasNonNull("link");
-            return chunks <= 0
-                            || nuid.isEmpty()
-                            || isLink
-                            || object.path("deleted").asBoolean()
-                    ? null
-                    : new Part(prefix + CHUNKS + Subjects.fromUtf8(nuid), chunks);
-        } catch (InvalidJsonException _) {
-            return null;
-        }
-    }
-
-    /** The {@code $O.bucket} of a subject if this kind follows it, else null. */
-    private static String prefixOf(String subject, String kind) {
-        int end = subject.startsWith(PREFIX) ? subject.indexOf('.', PREFIX.length()) : -1;
-        return end > 0 && subject.startsWith(kind, end) ? subject.substring(0, end) : null;
     }
 }

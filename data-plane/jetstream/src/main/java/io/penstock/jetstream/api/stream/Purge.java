@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.stream.PurgeRecord;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StreamState;
@@ -41,6 +42,9 @@ final class Purge implements SlicedRequest.Work {
     private long purged;
     private boolean yielded;
 
+    /** The answer in place of success, or null. */
+    private ApiError error;
+
     Purge(ApiCall call, StreamLeader stream, SubjectFilter filter, long below, long keep) {
         this.call = call;
         this.stream = stream;
@@ -51,12 +55,18 @@ final class Purge implements SlicedRequest.Work {
         this.from = Math.max(1, state.firstSequence());
         this.to = below == 0 ? state.lastSequence() : Math.min(state.lastSequence(), below - 1);
         this.leftToKeep = keep;
-        stream.countPurge(filter, 1);
+        stream.countPurge(1);
+    }
+
+    /** Makes the request end with this error once the purge is done. */
+    Purge answering(ApiError instead) {
+        error = instead;
+        return this;
     }
 
     @Override
     public void close() {
-        stream.countPurge(filter, -1);
+        stream.countPurge(-1);
     }
 
     private boolean isSmall(StreamStore store, StreamState state) {
@@ -189,6 +199,10 @@ final class Purge implements SlicedRequest.Work {
     }
 
     private void answer() {
-        Responder.ok(call, TYPE, JetStreamJson.object().put("success", true).put("purged", purged));
+        if (error == null) {
+            Responder.ok(call, TYPE, JetStreamJson.object().put("success", true).put("purged", purged));
+        } else {
+            Responder.error(call, TYPE, error);
+        }
     }
 }

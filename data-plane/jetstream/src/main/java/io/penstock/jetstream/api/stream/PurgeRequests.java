@@ -31,6 +31,12 @@ public final class PurgeRequests {
             throw JsError.STREAM_PURGE_FAILED.raise("stream purge not permitted");
         }
         SubjectFilter filter = SubjectFilter.of(request.filter() == null ? "" : Subjects.fromUtf8(request.filter()));
-        SlicedRequest.start(call, stream, new Purge(call, stream, filter, request.seq(), request.keep()));
+        String upload = stream.uploads().uploadOf(filter);
+        SlicedRequest.start(
+                call,
+                stream,
+                upload == null
+                        ? new Purge(call, stream, filter, request.seq(), request.keep())
+                        : new UploadPurge(call, stream, upload, request.seq(), request.keep()));
     }
 }
