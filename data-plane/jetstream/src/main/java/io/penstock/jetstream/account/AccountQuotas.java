@@ -31,8 +31,8 @@ public final class AccountQuotas {
     private final Counter counter;
     private final Map<QuotaKey, Quota> quotas = new HashMap<>();
 
-    /** Room that is held for a change, until the streams show the change or it has failed. */
-    public static final class Hold {
+    /** Room that is reserved for a change, until the streams show the change or it has failed. */
+    public static final class Reservation {
         private final List<Runnable> releases = new ArrayList<>(2);
 
         /** May be called more than once. */
@@ -99,37 +99,48 @@ public final class AccountQuotas {
     }
 
     /** Takes a place for one more consumer of a stream. */
-    public void addConsumer(StreamConfig stream, Consumer<Hold> granted, Consumer<ApiError> refused) {
-        Hold hold = new Hold();
-        take(hold, stream, QuotaKey.consumers(limits.get(), stream), 1, () -> granted.accept(hold), refused);
+    public void addConsumer(StreamConfig stream, Consumer<Reservation> granted, Consumer<ApiError> refused) {
+        Reservation reservation = new Reservation();
+        take(
+                reservation,
+                stream,
+                QuotaKey.consumers(limits.get(), stream),
+                1,
+                () -> granted.accept(reservation),
+                refused);
     }
 
     /** Takes room for a new stream that comes with so many bytes and consumers. */
     public void addStream(
-            StreamConfig config, long bytes, int consumers, Consumer<Hold> granted, Consumer<ApiError> refused) {
-        Hold hold = new Hold();
+            StreamConfig config, long bytes, int consumers, Consumer<Reservation> granted, Consumer<ApiError> refused) {
+        Reservation reservation = new Reservation();
         QuotaKey space = QuotaKey.bytes(limits.get(), config);
         QuotaKey places = QuotaKey.consumers(limits.get(), config);
-        Runnable rest = () -> take(hold, config, places, consumers, () -> granted.accept(hold), refused);
-        take(hold, config, space, space.count(config, bytes), rest, refused);
+        Runnable rest = () -> take(reservation, config, places, consumers, () -> granted.accept(reservation), refused);
+        take(reservation, config, space, space.count(config, bytes), rest, refused);
     }
 
     /** Takes the room that a stream needs beyond what it has, under another configuration. */
     public void changeStream(
-            StreamConfig before, StreamConfig config, Consumer<Hold> granted, Consumer<ApiError> refused) {
-        Hold hold = new Hold();
+            StreamConfig before, StreamConfig config, Consumer<Reservation> granted, Consumer<ApiError> refused) {
+        Reservation reservation = new Reservation();
         JetStreamLimits now = limits.get();
         if (config.numReplicas() == before.numReplicas() && config.reservedBytes() <= before.reservedBytes()) {
-            granted.accept(hold);
+            granted.accept(reservation);
             return;
         }
-        Runnable rest =
-                () -> grow(hold, QuotaKey.consumers(now, config), before, config, () -> granted.accept(hold), refused);
-        grow(hold, QuotaKey.bytes(now, config), before, config, rest, refused);
+        Runnable rest = () -> grow(
+                reservation,
+                QuotaKey.consumers(now, config),
+                before,
+                config,
+                () -> granted.accept(reservation),
+                refused);
+        grow(reservation, QuotaKey.bytes(now, config), before, config, rest, refused);
     }
 
     private void grow(
-            Hold hold,
+            Reservation reservation,
             QuotaKey key,
             StreamConfig before,
             StreamConfig config,
@@ -143,7 +154,7 @@ public final class AccountQuotas {
             long amount = count.streams().getOrDefault(config.name(), 0L);
             boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.reservedBytes() > 0;
             take(
-                    hold,
+                    reservation,
                     config,
                     key,
                     key.count(config, trimmed ? 0 : amount) - key.count(before, amount),
@@ -153,7 +164,12 @@ public final class AccountQuotas {
     }
 
     private void take(
-            Hold hold, StreamConfig stream, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
+            Reservation reservation,
+            StreamConfig stream,
+            QuotaKey key,
+            long amount,
+            Runnable granted,
+            Consumer<ApiError> refused) {
         if (amount <= 0 || key.limit(limits.get()) < 0) {
             granted.run();
             return;
@@ -162,10 +178,10 @@ public final class AccountQuotas {
         quota.take(amount, fits -> {
             if (fits) {
                 quota.hold(amount);
-                hold.releases.add(() -> quota.hold(-amount));
+                reservation.releases.add(() -> quota.hold(-amount));
                 granted.run();
             } else {
-                hold.release();
+                reservation.release();
                 JetStreamLimits now = limits.get();
                 refused.accept(
                         key.resource() == QuotaKey.Resource.CONSUMERS

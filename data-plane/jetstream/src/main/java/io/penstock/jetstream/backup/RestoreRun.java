@@ -100,7 +100,7 @@ final class RestoreRun {
     private StreamMachine hidden;
 
     /** The stream's room in the account's pooled limits until it counts by itself; owned by the control loop. */
-    private AccountQuotas.Hold room = new AccountQuotas.Hold();
+    private AccountQuotas.Reservation room = new AccountQuotas.Reservation();
 
     RestoreRun(
             AccountContext account,
@@ -273,8 +273,8 @@ final class RestoreRun {
     private void takeRoom(long bytes, int consumers) throws IOException, InterruptedException {
         onLoop(control, done -> {
             target.check(bytes);
-            Consumer<AccountQuotas.Hold> granted = hold -> {
-                room = hold;
+            Consumer<AccountQuotas.Reservation> granted = reservation -> {
+                room = reservation;
                 done.complete(null);
             };
             account.quotas()

@@ -245,8 +245,8 @@ final class CutTaker {
         for (ConsumerState consumer : changed) {
             if (machine.consumer(consumer.name()) == null && ConsumerRules.isPooled(consumer.config())) {
                 Runnable decided = all.part();
-                Consumer<AccountQuotas.Hold> granted = hold -> {
-                    round.atEnd(hold::release);
+                Consumer<AccountQuotas.Reservation> granted = reservation -> {
+                    round.atEnd(reservation::release);
                     decided.run();
                 };
                 stream.account().quotas().addConsumer(machine.config(), granted, error -> {

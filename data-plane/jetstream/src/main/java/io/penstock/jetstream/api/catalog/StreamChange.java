@@ -76,8 +76,8 @@ public final class StreamChange {
      * @param before null for a new stream
      */
     public void withRoom(StreamConfig before, StreamConfig config, Runnable next) {
-        Consumer<AccountQuotas.Hold> granted = hold -> {
-            atEnd(hold::release);
+        Consumer<AccountQuotas.Reservation> granted = reservation -> {
+            atEnd(reservation::release);
             step(call, same -> {
                 if (DryRun.answered(call, type, config)) {
                     end();

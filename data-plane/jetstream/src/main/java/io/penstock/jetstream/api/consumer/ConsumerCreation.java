@@ -270,7 +270,7 @@ public final class ConsumerCreation {
             try {
                 precheck(stream, id, config, action, NO_LIMIT);
                 byte[] body = record(call, stream, id, config, action, slots.limit(limit));
-                put(call, stream, id, config, body, new AccountQuotas.Hold());
+                put(call, stream, id, config, body, new AccountQuotas.Reservation());
             } finally {
                 stream.group().afterPending(account.name(), slots::release);
             }
@@ -312,18 +312,18 @@ public final class ConsumerCreation {
         }
         byte[] body = record(call, stream, id, config, action, limit);
         if (exists) {
-            put(call, stream, id, config, body, new AccountQuotas.Hold());
+            put(call, stream, id, config, body, new AccountQuotas.Reservation());
             return;
         }
         Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
         Runnable endWait = ResumingReaders.beginWait(stream, config);
-        Consumer<AccountQuotas.Hold> granted = hold -> {
+        Consumer<AccountQuotas.Reservation> granted = reservation -> {
             endWait.run();
-            put(call, stream, id, config, body, hold);
+            put(call, stream, id, config, body, reservation);
             stream.group().afterPending(account.name(), arrived);
         };
         if (!ConsumerRules.isPooled(config)) {
-            granted.accept(new AccountQuotas.Hold());
+            granted.accept(new AccountQuotas.Reservation());
             return;
         }
         Consumer<ApiError> refused = error -> {
@@ -331,7 +331,7 @@ public final class ConsumerCreation {
             arrived.run();
             // A request for the same consumer may have taken the last place meanwhile.
             if (stream.machine().consumer(id) != null) {
-                put(call, stream, id, config, body, new AccountQuotas.Hold());
+                put(call, stream, id, config, body, new AccountQuotas.Reservation());
             } else if (!ResumingReaders.retry(call, stream, config, error)) {
                 Responder.error(call, CREATED, error);
             }
@@ -349,10 +349,15 @@ public final class ConsumerCreation {
 
     /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */
     private void put(
-            ApiCall call, StreamLeader stream, String id, ConsumerConfig config, byte[] body, AccountQuotas.Hold hold) {
+            ApiCall call,
+            StreamLeader stream,
+            String id,
+            ConsumerConfig config,
+            byte[] body,
+            AccountQuotas.Reservation reservation) {
         boolean exists = stream.machine().consumer(id) != null;
         if (DryRun.answered(call, CREATED, config)) {
-            hold.release();
+            reservation.release();
             return;
         }
         long bytes = growth(stream.machine(), id, config);
@@ -367,12 +372,12 @@ public final class ConsumerCreation {
             arrived = coming.admit(stream, id, config);
         } catch (JsException e) {
             indexed.run();
-            hold.release();
+            reservation.release();
             Responder.error(call, CREATED, e.error());
             return;
         }
         String action = exists ? "update" : "create";
-        Waiter waiter = hold.until(Calls.waiter(call, result -> {
+        Waiter waiter = reservation.until(Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
                 if (!ResumingReaders.retry(call, stream, config, refused.error())) {
                     Responder.refused(call, CREATED, refused);
