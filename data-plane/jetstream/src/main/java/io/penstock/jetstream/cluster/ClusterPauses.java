@@ -48,7 +48,7 @@ public final class ClusterPauses implements ClientPauses {
         this.traffic = traffic;
         this.loop = hosts.control().loop();
         this.domainApi = "$JS." + hosts.control().options().domain() + ".API.";
-        rpc.onRequest(PeerRequest.Hold.class, (peer, request, reply) -> {
+        rpc.onRequest(PeerRequest.Pause.class, (peer, request, reply) -> {
             begin(new Key(peer, request.group()));
             flushRoutes(() -> reply.accept(new PeerRequest.Empty()));
         });
@@ -58,7 +58,7 @@ public final class ClusterPauses implements ClientPauses {
 
     @Override
     public void pause(String group, Runnable drained) {
-        PeerRequest.Hold request = new PeerRequest.Hold(group);
+        PeerRequest.Pause request = new PeerRequest.Pause(group);
         loop.execute(() -> rpc.askAll(receivers(), request, TIMEOUT, _ -> drained.run()));
     }
 

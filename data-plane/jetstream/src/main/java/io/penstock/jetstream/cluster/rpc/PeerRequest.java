@@ -132,10 +132,10 @@ public sealed interface PeerRequest<R> {
     /** Asks a group's leader to transfer leadership to a node. */
     record Transfer(String group, String node) implements Notice {}
 
-    /** Asks the receiver to hold its clients' messages to a group; answered once the earlier ones have arrived. */
-    record Hold(String group) implements PeerRequest<Empty> {}
+    /** Asks the receiver to pause its clients' messages to a group; answered once the earlier ones have arrived. */
+    record Pause(String group) implements PeerRequest<Empty> {}
 
-    /** Ends the sender's {@link Hold}. */
+    /** Ends the sender's {@link Pause}. */
     record Release(String group) implements Notice {}
 
     /** Asks a group's new leader to answer once all nodes know its subscriptions. */

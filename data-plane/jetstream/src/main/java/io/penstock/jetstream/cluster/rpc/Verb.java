@@ -26,7 +26,7 @@ enum Verb {
     CLEARED("cleared", PeerRequest.Cleared.class, PeerRequest.Empty.class),
     MEMBER("member?", PeerRequest.Member.class, PeerRequest.MemberReply.class),
     TRANSFER("transfer", PeerRequest.Transfer.class, PeerRequest.Empty.class),
-    HOLD("hold", PeerRequest.Hold.class, PeerRequest.Empty.class),
+    PAUSE("hold", PeerRequest.Pause.class, PeerRequest.Empty.class),
     RELEASE("release", PeerRequest.Release.class, PeerRequest.Empty.class),
     SERVING("serving?", PeerRequest.Serving.class, PeerRequest.ServingReply.class),
     LAST_INDEX("last-index?", PeerRequest.LastIndex.class, PeerRequest.LastIndexReply.class),

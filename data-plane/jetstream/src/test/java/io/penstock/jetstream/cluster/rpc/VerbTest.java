@@ -100,7 +100,7 @@ class VerbTest {
         PeerRequest.Skipped skipped = new PeerRequest.Skipped("A", List.of(Long.MIN_VALUE, 1L), List.of("n1"));
         request(skipped, "{'ask':'skipped?','account':'A','requests':[-9223372036854775808,1],'witnesses':['n1']}");
         reply(skipped, new PeerRequest.SkippedReply(Set.of(-1L)), "{'requests':[-1]}");
-        request(new PeerRequest.Hold("G"), "{'ask':'hold','group':'G'}");
+        request(new PeerRequest.Pause("G"), "{'ask':'hold','group':'G'}");
         request(new PeerRequest.Release("G"), "{'ask':'release','group':'G'}");
         request(new PeerRequest.Serving("G"), "{'ask':'serving?','group':'G'}");
         reply(new PeerRequest.Serving("G"), new PeerRequest.ServingReply(true), "{'serving':true}");
