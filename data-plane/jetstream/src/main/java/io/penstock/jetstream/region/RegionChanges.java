@@ -242,7 +242,7 @@ final class RegionChanges {
             throw JsError.CLUSTER_NOT_AVAIL.raise();
         }
         if (!others.isInDoubt(account, existing(pending, name))) {
-            update(pending, update, name, Handover.Mode.ANYWAY, _ -> update);
+            update(pending, update, name, PlannedPromotion.Mode.ANYWAY, _ -> update);
             return;
         }
         pending.later(RETRY_NANOS, () -> {
@@ -261,7 +261,7 @@ final class RegionChanges {
             PendingCall pending,
             ApiCall update,
             String name,
-            Handover.Mode mode,
+            PlannedPromotion.Mode mode,
             Function<StreamConfig, ApiCall> afterCut) {
         StreamConfig before = existing(pending, name);
         StreamConfig config = updated(update, before);
@@ -274,7 +274,7 @@ final class RegionChanges {
                     pending,
                     config,
                     () -> false,
-                    () -> new Handover(pending, before, mode, afterCut, calls, decisions).begin(others));
+                    () -> new PlannedPromotion(pending, before, mode, afterCut, calls, decisions).begin(others));
         } else {
             claim(pending, config, () -> false, proceed);
         }
@@ -304,14 +304,14 @@ final class RegionChanges {
         if (planned && StreamRole.of(mirror) == StreamRole.MIRROR) {
             throw OwnError.PROMOTION_ABORTED.raise("a planned promotion needs a failover mirror");
         }
-        Handover.Mode mode = pending.call().isPart()
-                ? Handover.Mode.RESUMED
-                : planned ? Handover.Mode.PLANNED : Handover.Mode.ANYWAY;
+        PlannedPromotion.Mode mode = pending.call().isPart()
+                ? PlannedPromotion.Mode.RESUMED
+                : planned ? PlannedPromotion.Mode.PLANNED : PlannedPromotion.Mode.ANYWAY;
         Function<StreamConfig, ApiCall> afterCut =
                 ofCut -> PromoteRequest.asUpdate(pending.call(), existing(pending, name), ofCut);
-        Runnable proceed = () -> Handover.status(pending, mirror, status -> {
+        Runnable proceed = () -> PlannedPromotion.status(pending, mirror, status -> {
             if (planned && mirror.mirror() != null && DryRun.asked(pending.call())) {
-                Handover.checkPlan(pending, mirror, others, status);
+                PlannedPromotion.checkPlan(pending, mirror, others, status);
             }
             update(pending, afterCut.apply(status == null ? null : status.promoted()), name, mode, afterCut);
         });

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * caught up, the origin records its decision, which {@link Decisions} follows through after any crash. The last cut is taken
  * after that decision, so it has all that the origin ever confirmed.
  */
-final class Handover {
+final class PlannedPromotion {
     private static final long MAX_WAIT_NANOS = 2_000_000_000L;
     /** Most of a claim's time, for a promotion that is resumed or has waited for a silent origin. */
     private static final long MAX_RESUMED_NANOS = 8_000_000_000L;
@@ -87,7 +87,7 @@ final class Handover {
     private String obstacle = "the origin does not answer";
 
     /** @param update gives the promoting update, from the configuration of the last cut or from null */
-    Handover(
+    PlannedPromotion(
             PendingCall pending,
             StreamConfig mirror,
             Mode mode,

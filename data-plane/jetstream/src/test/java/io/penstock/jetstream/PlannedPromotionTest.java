@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A planned promotion is one durable decision of the origin. */
-class HandoverTest extends TestingFailover {
+class PlannedPromotionTest extends TestingFailover {
     private static final String PLANNED = "{'planned':true}";
     /** Half of the link's latency, so that a fault falls before, into and after each message. */
     private static final long STEP = TestingGateways.LATENCY / 2;
@@ -47,7 +47,7 @@ class HandoverTest extends TestingFailover {
         Set<String> outcomes = new HashSet<>();
         for (int step = 0; !outcomes.contains("answered"); step++) {
             assertThat(step).isLessThan(100);
-            outcomes.add(new HandoverTest().interrupt(fault, step));
+            outcomes.add(new PlannedPromotionTest().interrupt(fault, step));
         }
         assertThat(outcomes).containsExactlyInAnyOrder("aborted", "completed", "answered");
     }
