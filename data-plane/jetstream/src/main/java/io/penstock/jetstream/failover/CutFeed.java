@@ -211,9 +211,9 @@ final class CutFeed {
                 store.bytes(),
                 store.sizeOf(0, 0, 0),
                 machine.memoryBytes() - store.memoryBytes(),
-                request.urgent() ? HandOvers.progress(machine) : 0,
+                request.urgent() ? ReceiverWaits.progress(machine) : 0,
                 machine.features().receivers().since(request.receivers()),
-                request.urgent() && machine.consumers().stream().anyMatch(HandOvers::hasRedriven),
+                request.urgent() && machine.consumers().stream().anyMatch(ReceiverWaits::hasRedriven),
                 leader.nextConsumerAtStart());
     }
 

@@ -52,7 +52,7 @@ final class CutTaker {
     private final StandbyState state;
     private final GroupLoop loop;
     private final PageSize pageSize = new PageSize();
-    private final HandOvers handOvers;
+    private final ReceiverWaits receiverWaits;
     private long session;
 
     /** That of the last offer, until it is committed; else null. */
@@ -78,12 +78,12 @@ final class CutTaker {
     /** The origin's consumers that have redriven jobs. After a commit, only the missing ones. */
     private final Set<String> withRedriven = new HashSet<>();
 
-    CutTaker(StreamLeader stream, HandOvers handOvers) {
+    CutTaker(StreamLeader stream, ReceiverWaits receiverWaits) {
         this.stream = stream;
         this.machine = stream.machine();
         this.state = machine.features().standby();
         this.loop = stream.group().loop();
-        this.handOvers = handOvers;
+        this.receiverWaits = receiverWaits;
     }
 
     void take(Round round, Urgency urgency) {
@@ -98,8 +98,8 @@ final class CutTaker {
                 // It makes room, so it must pass while the disk is full.
                 stream.group().propose(machine.account(), trim, next);
             }
-        } else if (handOvers.obstacle(urgency) != null) {
-            round.fail(handOvers.obstacle(urgency));
+        } else if (receiverWaits.obstacle(urgency) != null) {
+            round.fail(receiverWaits.obstacle(urgency));
         } else {
             ask(round, urgency);
         }
@@ -141,7 +141,7 @@ final class CutTaker {
                 }
             }
             case CutAnswer.Offer offer -> {
-                String obstacle = handOvers.obstacle(offer);
+                String obstacle = receiverWaits.obstacle(offer);
                 if (obstacle != null) {
                     round.fail(obstacle);
                     return;
@@ -220,7 +220,7 @@ final class CutTaker {
         }
         byte[] marked = mustMarkReaders() ? Cut.withMark(cut, StandbyState.KNOWS_READERS) : cut;
         withRedriven.removeAll(consumers.changed().keySet());
-        changed.stream().filter(HandOvers::hasRedriven).forEach(consumer -> withRedriven.add(consumer.name()));
+        changed.stream().filter(ReceiverWaits::hasRedriven).forEach(consumer -> withRedriven.add(consumer.name()));
         if (consumers.whole()) {
             retryMissingAt = loop.steady() + MISSING_RETRY_NANOS;
         }
@@ -228,7 +228,7 @@ final class CutTaker {
                 round,
                 changed,
                 refused -> writeParts(round, StatePart.split(marked), last -> commit(round, request, refused, last)));
-        handOvers.await(
+        receiverWaits.await(
                 round,
                 urgency,
                 offer.receivers(),

@@ -43,7 +43,7 @@ public final class FailoverMirror implements MirrorFeed {
     private final StandbyState state;
     private final GroupLoop loop;
     private final LetterCalls calls;
-    private final HandOvers handOvers;
+    private final ReceiverWaits receiverWaits;
     private final CutTaker cuts;
 
     /** Who waits for the present round, and for the next. Each gets the error, which is empty after a success. */
@@ -68,8 +68,8 @@ public final class FailoverMirror implements MirrorFeed {
         this.state = machine.features().standby();
         this.loop = stream.group().loop();
         this.calls = new LetterCalls(stream.account());
-        this.handOvers = new HandOvers(stream, () -> copyNow(Urgency.HAND_OVER, _ -> {}));
-        this.cuts = new CutTaker(stream, handOvers);
+        this.receiverWaits = new ReceiverWaits(stream, () -> copyNow(Urgency.HAND_OVER, _ -> {}));
+        this.cuts = new CutTaker(stream, receiverWaits);
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class FailoverMirror implements MirrorFeed {
     public void stop() {
         cancel();
         calls.close();
-        handOvers.stop();
+        receiverWaits.stop();
         served.addAll(waiting);
         waiting.clear();
         tell("the mirror has stopped copying on this node");
@@ -164,7 +164,7 @@ public final class FailoverMirror implements MirrorFeed {
         long pause = outcome == null ? cuts.pauseNanos() : PERIOD_NANOS - tookNanos;
         beginAfter(waiting.isEmpty() ? pause : 0);
         tell(error());
-        handOvers.roundEnded();
+        receiverWaits.roundEnded();
     }
 
     private void tell(String error) {
@@ -188,7 +188,7 @@ public final class FailoverMirror implements MirrorFeed {
 
     /** Call it when the round ends. A standby that has stopped for good does not count as one any more. */
     LetterReply answerToSender(Urgency asked, String error) {
-        WaitingCut staged = handOvers.staged();
+        WaitingCut staged = receiverWaits.staged();
         if (staged != null && asked.onlyStages()) {
             return LetterReply.ok(staged.encode());
         }

@@ -25,7 +25,7 @@ import org.agrona.collections.Hashing;
  * done with it waits until the receiver's standby has taken a later cut, however long that takes. That cut waits in the same
  * way, so the rule holds along a chain. {@link HandOverSearch} resolves cycles. Owned by the loop.
  */
-final class HandOvers {
+final class ReceiverWaits {
     private static final String OLDER = "its copy is older";
 
     /** A search stages so much beyond twice the origin's size. After that it stages only while the origin is quiet. */
@@ -53,7 +53,7 @@ final class HandOvers {
     private WaitingCut staged;
 
     /** @param hurry begins the next round at once */
-    HandOvers(StreamLeader stream, Runnable hurry) {
+    ReceiverWaits(StreamLeader stream, Runnable hurry) {
         this.stream = stream;
         this.machine = stream.machine();
         this.streams = new StreamLookup(stream.group(), stream.account());
@@ -185,7 +185,7 @@ final class HandOvers {
 
     /** Changes whenever one of an origin's consumers hands a message over. */
     static long progress(StreamMachine origin) {
-        return origin.consumers().stream().mapToLong(HandOvers::progress).sum();
+        return origin.consumers().stream().mapToLong(ReceiverWaits::progress).sum();
     }
 
     /** Changes whenever the consumer hands a message over; 0 if it never has. */
@@ -201,7 +201,7 @@ final class HandOvers {
 
     private long mark(List<ConsumerState> senders) {
         return machine.features().standby().cut().id()
-                + senders.stream().mapToLong(HandOvers::progress).sum();
+                + senders.stream().mapToLong(ReceiverWaits::progress).sum();
     }
 
     private List<String> receivers(String origin, List<ConsumerState> senders, List<Receiver> noted) {
@@ -218,7 +218,7 @@ final class HandOvers {
                 .distinct()
                 .map(streams::taking)
                 .filter(Objects::nonNull);
-        if (senders.stream().anyMatch(HandOvers::feedsSource)) {
+        if (senders.stream().anyMatch(ReceiverWaits::feedsSource)) {
             receivers = Stream.concat(receivers, streams.all().filter(other -> takesFrom(other, origin)));
         }
         Stream<String> names = Stream.concat(
