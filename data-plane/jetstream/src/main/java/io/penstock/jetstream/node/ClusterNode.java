@@ -17,8 +17,8 @@ import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.Controller;
 import io.penstock.jetstream.cluster.GroupOpener;
 import io.penstock.jetstream.cluster.LeaderTransfers;
-import io.penstock.jetstream.cluster.LeadershipHandOver;
 import io.penstock.jetstream.cluster.ReplicaChanges;
+import io.penstock.jetstream.cluster.StepDown;
 import io.penstock.jetstream.cluster.UnservedItems;
 import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
@@ -431,7 +431,7 @@ public final class ClusterNode implements ClusterMember {
 
     @Override
     public CompletableFuture<Void> handOver() {
-        return new LeadershipHandOver(hosts, parts.groups(), machine)
+        return new StepDown(hosts, parts.groups(), machine)
                 .run()
                 .thenComposeAsync(transferred -> stores.checks().announce(), loop);
     }

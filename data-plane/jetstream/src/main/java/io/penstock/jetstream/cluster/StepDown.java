@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Lets other nodes lead everything that this one leads, before it stops. */
-public final class LeadershipHandOver {
+public final class StepDown {
     /** How long consumer progress may take into the logs before leadership is handed over all the same. */
     private static final long SETTLE_NANOS = 1_000_000_000L;
 
@@ -29,7 +29,7 @@ public final class LeadershipHandOver {
     private final MetaMachine machine;
     private final GroupLoop control;
 
-    public LeadershipHandOver(GroupHosts hosts, LocalGroups groups, MetaMachine machine) {
+    public StepDown(GroupHosts hosts, LocalGroups groups, MetaMachine machine) {
         this.hosts = hosts;
         this.groups = groups;
         this.machine = machine;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LeadershipHandOverTest {
+class StepDownSuccessorTest {
     private static Replica replica(String node, String state) {
         return new Replica(
                 node,
@@ -33,6 +33,6 @@ class LeadershipHandOverTest {
     })
     void aStoppingLeaderChoosesAnAvoidedVoterOnlyIfAllAreAvoided(String b, String c, String expected) {
         List<Replica> replicas = List.of(replica("a", "leader"), replica("b", b), replica("c", c));
-        assertThat(LeadershipHandOver.successor(replicas).orElse(null)).isEqualTo(expected);
+        assertThat(StepDown.successor(replicas).orElse(null)).isEqualTo(expected);
     }
 }
