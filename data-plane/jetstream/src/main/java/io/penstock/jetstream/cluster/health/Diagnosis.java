@@ -57,7 +57,7 @@ final class Diagnosis {
     private Ailment diskHang = Ailment.NONE;
     private long diskBlamedUntil;
 
-    Verdict judge(long now, Vitals own, Map<String, Heard> peers, CutLinks.Reach reach) {
+    Verdict judge(long now, Vitals own, Map<String, Heard> peers, BrokenLinks.Reach reach) {
         long wait = own.longestWait();
         average(now, own.disk().work());
         // The peak lingers, so that disks which return one after the other move nothing.
@@ -120,7 +120,7 @@ final class Diagnosis {
     }
 
     /** The peers that hear the nodes at this node's cut links, and have no cut link of their own. */
-    private static Set<String> hearingAll(CutLinks.Reach reach, Map<String, Heard> peers) {
+    private static Set<String> hearingAll(BrokenLinks.Reach reach, Map<String, Heard> peers) {
         Set<String> names = select(
                 peers,
                 peer -> !peer.report().ailment().resigns()

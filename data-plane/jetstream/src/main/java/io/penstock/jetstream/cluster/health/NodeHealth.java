@@ -34,7 +34,7 @@ public final class NodeHealth {
     private final GroupRegistry groups;
     private final DiskSpace room;
     private final Diagnosis diagnosis = new Diagnosis();
-    private final CutLinks cutLinks;
+    private final BrokenLinks brokenLinks;
     private final Map<String, Diagnosis.Heard> peers = new ConcurrentHashMap<>();
 
     /** When each node's link was last down or quiet, on the clock of {@link #step}. */
@@ -51,7 +51,7 @@ public final class NodeHealth {
         this.raft = raft;
         this.groups = groups;
         this.room = room;
-        this.cutLinks = new CutLinks(links.self());
+        this.brokenLinks = new BrokenLinks(links.self());
         links.serve(CHANNEL, request -> {
             peers.put(
                     request.peer(),
@@ -73,7 +73,7 @@ public final class NodeHealth {
         lastAway.keySet().retainAll(known);
         known.stream().filter(peer -> !hears.contains(peer)).forEach(peer -> lastAway.put(peer, millis));
         Map<String, Set<String>> peersHear = peersHear(hears);
-        CutLinks.Reach reach = cutLinks.judge(millis, known, hears, peersHear);
+        BrokenLinks.Reach reach = brokenLinks.judge(millis, known, hears, peersHear);
         Diagnosis.Verdict verdict = diagnosis.judge(millis, vitals, peers, reach);
         HealthReport before = own;
         own = verdict.report().withDiskFull(room.full());

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
-    private static final CutLinks.Reach WHOLE = new CutLinks.Reach(Set.of("b", "c"), Set.of());
+    private static final BrokenLinks.Reach WHOLE = new BrokenLinks.Reach(Set.of("b", "c"), Set.of());
 
     private final Diagnosis diagnosis = new Diagnosis();
 
@@ -22,7 +22,7 @@ class DiagnosisTest {
                 new HealthReport(ailment, false, 0, 1, 0, stallMillis, Set.of(hears)), 0, afterStall);
     }
 
-    private Diagnosis.Verdict judge(long stallMillis, Map<String, Diagnosis.Heard> peers, CutLinks.Reach reach) {
+    private Diagnosis.Verdict judge(long stallMillis, Map<String, Diagnosis.Heard> peers, BrokenLinks.Reach reach) {
         return diagnosis.judge(0, new Vitals(new WatchedDisk.Sample(0, 0, 0), 0, 1, stallMillis), peers, reach);
     }
 
@@ -48,7 +48,7 @@ class DiagnosisTest {
         var peers =
                 Map.of("c", peer(Ailment.NONE, 0, false, "a", "b"), "d", peer(Ailment.LINK_CUT, 0, false, "a", "b"));
 
-        Diagnosis.Verdict verdict = judge(0, peers, new CutLinks.Reach(Set.of("c", "d"), Set.of("b")));
+        Diagnosis.Verdict verdict = judge(0, peers, new BrokenLinks.Reach(Set.of("c", "d"), Set.of("b")));
 
         assertThat(verdict.report().ailment()).isEqualTo(Ailment.LINK_CUT);
         assertThat(verdict.responsive()).containsExactly("c");

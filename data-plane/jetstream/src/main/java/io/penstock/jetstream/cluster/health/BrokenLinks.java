@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells a cut link from a node that is away: a third node hears both ends of a cut link. Times are milliseconds. Pure, and
+ * Tells a broken link from a node that is away: a third node hears both ends of a broken link. Times are milliseconds. Pure, and
  * not thread-safe.
  */
-final class CutLinks {
+final class BrokenLinks {
     /** A node that starts or wakes links to its peers one after the other. */
     static final long RETURN_MILLIS = 5_000;
 
@@ -30,7 +30,7 @@ final class CutLinks {
 
     private final Map<String, Long> brokenSince = new HashMap<>();
 
-    CutLinks(String self) {
+    BrokenLinks(String self) {
         this.self = self;
     }
 

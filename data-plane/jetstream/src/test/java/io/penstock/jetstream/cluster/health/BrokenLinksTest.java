@@ -8,11 +8,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Node a judges its link to b, and c is the third node. */
-class CutLinksTest {
+class BrokenLinksTest {
     private static final Map<String, Set<String>> C_HEARS_BOTH = Map.of("c", Set.of("a", "b"));
     private static final Map<String, Set<String>> C_MISSES_B = Map.of("c", Set.of("a"));
 
-    private final CutLinks links = new CutLinks("a");
+    private final BrokenLinks links = new BrokenLinks("a");
 
     private Set<String> cut(long now, Map<String, Set<String>> peersHear) {
         return links.judge(now, Set.of("b", "c"), peersHear.keySet(), peersHear).cut();
