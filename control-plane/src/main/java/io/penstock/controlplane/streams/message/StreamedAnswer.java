@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.controlplane.platform.web.Cuts;
+import io.penstock.controlplane.platform.web.Responses;
 import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ProblemException;
 import io.vertx.core.Future;
@@ -109,7 +109,7 @@ public final class StreamedAnswer implements AutoCloseable {
     @Override
     public void close() {
         if (!response.ended()) {
-            Cuts.cut(request);
+            Responses.abort(request);
         }
     }
 }

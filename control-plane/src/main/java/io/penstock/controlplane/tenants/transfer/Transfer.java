@@ -1,6 +1,6 @@
 package io.penstock.controlplane.tenants.transfer;
 
-import io.penstock.controlplane.platform.web.Cuts;
+import io.penstock.controlplane.platform.web.Responses;
 import io.penstock.controlplane.tenants.transfer.TransferMeter.Body;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -100,7 +100,7 @@ public final class Transfer {
     public void displace() {
         displaced = true;
         if (awaitsUpload) {
-            Cuts.cut(routing.request());
+            Responses.abort(routing.request());
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class CutsTest {
+class ResponsesTest {
     private final Vertx vertx = Vertx.vertx();
 
     @AfterEach
@@ -22,11 +22,11 @@ class CutsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
-    void anAnswerThatIsEndedAfterItsCutDoesNotLookWhole(HttpClient.Version version) {
+    void anAnswerThatIsEndedAfterItsAbortDoesNotLookWhole(HttpClient.Version version) {
         int port = vertx.createHttpServer()
                 .requestHandler(request -> {
                     request.response().setChunked(true).write("begun");
-                    Cuts.cut(request);
+                    Responses.abort(request);
                     request.response().end();
                 })
                 .listen(0, "127.0.0.1")
