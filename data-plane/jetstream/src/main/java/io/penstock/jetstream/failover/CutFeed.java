@@ -22,9 +22,6 @@ import java.util.function.Consumer;
 
 /** Takes the cuts of one standby on its origin's leader, and remembers which of them the standby has. Owned by the loop. */
 final class CutFeed {
-    /** A request waits so long for a new message. Other changes are answered at its end. */
-    static final long HOLD_NANOS = 1_000_000_000L;
-
     /** An idle origin answers one request for so long, because a request costs far more than an answer. */
     private static final long MAX_HELD_NANOS = 30_000_000_000L;
 
@@ -131,7 +128,7 @@ final class CutFeed {
                 answerIfReady(waiting);
             }
         };
-        waiting = new Waiting(request, reply, loop.schedule(HOLD_NANOS, timeout));
+        waiting = new Waiting(request, reply, loop.schedule(CutRequest.HOLD_NANOS, timeout));
         woken = false;
     }
 
@@ -189,7 +186,7 @@ final class CutFeed {
         }
         StreamStore store = machine.store();
         Provenance origin = Provenance.of(stream, leader, base == null ? request.last() : 0);
-        Cut cut = new Cut(newId(stream), machine, untracked);
+        Cut cut = new Cut(CutRequest.newId(stream), machine, untracked);
         byte[] removed = removals.cutAt(cut.head().last());
         CutReader reader = new CutReader(
                 stream,
@@ -211,15 +208,10 @@ final class CutFeed {
                 store.bytes(),
                 store.sizeOf(0, 0, 0),
                 machine.memoryBytes() - store.memoryBytes(),
-                request.urgent() ? ReceiverWaits.progress(machine) : 0,
+                request.urgent() ? HandOverProgress.of(machine) : 0,
                 machine.features().receivers().since(request.receivers()),
-                request.urgent() && machine.consumers().stream().anyMatch(ReceiverWaits::hasRedriven),
+                request.urgent() && machine.consumers().stream().anyMatch(HandOverProgress::hasRedriven),
                 leader.nextConsumerAtStart());
-    }
-
-    /** Never 0. */
-    static long newId(StreamLeader stream) {
-        return (stream.group().random().nextLong() ^ stream.group().loop().now()) | 1;
     }
 
     private void answer(CutAnswer answer) {

@@ -50,7 +50,7 @@ public final class CutFeeds implements StreamFeature {
 
     private Provenance.Leader leader() {
         if (leader == null) {
-            leader = new Provenance.Leader(CutFeed.newId(stream), lastAtStart, nextConsumerAtStart);
+            leader = new Provenance.Leader(CutRequest.newId(stream), lastAtStart, nextConsumerAtStart);
         }
         return leader;
     }

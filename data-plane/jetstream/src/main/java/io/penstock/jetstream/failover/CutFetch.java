@@ -104,7 +104,7 @@ final class CutFetch {
             asking = true;
             reserve((wanted - 1L) * size.bytes());
             long askedAt = stream.group().loop().steady();
-            LetterRequest request = FailoverService.page(stream.name(), offer.id(), pages, size.bytes(), wanted);
+            LetterRequest request = FailoverRequests.page(stream.name(), offer.id(), pages, size.bytes(), wanted);
             round.call(round.origin(), request, size.timeoutNanos(), reply -> answered(reply, askedAt, 0));
         }
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 
@@ -26,6 +27,14 @@ record CutRequest(
         long receivers) {
     /** The deletions of a standby that has no cut yet, and both counts of one of cluster version 12. */
     static final long UNKNOWN = Long.MAX_VALUE;
+
+    /** A request waits so long for a new message. Other changes are answered at its end. */
+    static final long HOLD_NANOS = 1_000_000_000L;
+
+    /** An id for a cut, a session or a leader. Never 0. */
+    static long newId(StreamLeader stream) {
+        return (stream.group().random().nextLong() ^ stream.group().loop().now()) | 1;
+    }
 
     ByteWriter write(ByteWriter out) {
         out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 
 /** Takes one cut in each round of a standby: asks for it, checks it, has it fetched, and commits it. Owned by the loop. */
 final class CutTaker {
-    private static final long ANSWER_NANOS = CutFeed.HOLD_NANOS + LetterCalls.TIMEOUT_NANOS;
+    private static final long ANSWER_NANOS = CutRequest.HOLD_NANOS + LetterCalls.TIMEOUT_NANOS;
     private static final long MIN_PAUSE_NANOS = 50_000_000L;
     private static final long MAX_PAUSE_NANOS = 5_000_000_000L;
 
@@ -107,7 +107,7 @@ final class CutTaker {
 
     private void ask(Round round, Urgency urgency) {
         if (session == 0 || (fetch != null && fetch.takeDoubt())) {
-            session = CutFeed.newId(stream);
+            session = CutRequest.newId(stream);
         }
         boolean allConsumers = isRetryDue()
                 || mustMarkReaders()
@@ -124,7 +124,7 @@ final class CutTaker {
                 // Jobs also pass through an origin before its standby's first cut.
                 state.cut().id() == 0 ? 0 : state.seen(StateKind.RECEIVERS));
         Asked asked = new Asked(round, urgency, request, loop.now());
-        round.ask(FailoverService.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
+        round.ask(FailoverRequests.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
     }
 
     private void answered(Asked asked, ByteReader answer) {
@@ -220,7 +220,7 @@ final class CutTaker {
         }
         byte[] marked = mustMarkReaders() ? Cut.withMark(cut, StandbyState.KNOWS_READERS) : cut;
         withRedriven.removeAll(consumers.changed().keySet());
-        changed.stream().filter(ReceiverWaits::hasRedriven).forEach(consumer -> withRedriven.add(consumer.name()));
+        changed.stream().filter(HandOverProgress::hasRedriven).forEach(consumer -> withRedriven.add(consumer.name()));
         if (consumers.whole()) {
             retryMissingAt = loop.steady() + MISSING_RETRY_NANOS;
         }

@@ -137,7 +137,7 @@ public final class FailoverMirror implements MirrorFeed {
             current.run(() -> cuts.take(current, asked));
         } else {
             current.ask(
-                    FailoverService.originState(),
+                    FailoverRequests.originState(),
                     LetterCalls.TIMEOUT_NANOS,
                     answer -> takeFirstCut(current, asked, OriginState.read(answer)));
         }

@@ -90,7 +90,7 @@ final class HandOverSearch {
         if (due.isEmpty()) {
             done.accept(cycle ? waiting : Map.of());
         } else if (isStandby(due.getFirst())) {
-            calls.ask(due.getFirst(), FailoverService.stage(step == Urgency.KEEP), timeout.nanos(), this::answered);
+            calls.ask(due.getFirst(), FailoverRequests.stage(step == Urgency.KEEP), timeout.nanos(), this::answered);
         } else {
             done.accept(Map.of());
         }

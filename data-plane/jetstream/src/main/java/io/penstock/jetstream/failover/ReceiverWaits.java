@@ -9,7 +9,6 @@ import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.Receivers.Receiver;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.agrona.collections.Hashing;
 
 /**
  * Keeps a message that passes from one stream to another in at least one of their standbys. A cut in which the sender is
@@ -167,41 +165,20 @@ final class ReceiverWaits {
     private boolean hasNewRedriven(ConsumerState consumer) {
         ConsumerState copy = machine.consumer(consumer.name());
         DeadLetterState copied = copy == null ? null : copy.deadLetters();
-        return hasRedriven(consumer)
+        return HandOverProgress.hasRedriven(consumer)
                 && (copied == null
                         || consumer.deadLetters().redriven().stream()
                                 .anyMatch(job -> copied.redriven(job.key()) == null));
     }
 
-    static boolean hasRedriven(ConsumerState consumer) {
-        return consumer.deadLetters() != null
-                && !consumer.deadLetters().redriven().isEmpty();
-    }
-
     private boolean hasHandedOver(ConsumerState consumer) {
         ConsumerState copy = machine.consumer(consumer.name());
-        return progress(consumer) != (copy == null ? 0 : progress(copy));
-    }
-
-    /** Changes whenever one of an origin's consumers hands a message over. */
-    static long progress(StreamMachine origin) {
-        return origin.consumers().stream().mapToLong(ReceiverWaits::progress).sum();
-    }
-
-    /** Changes whenever the consumer hands a message over; 0 if it never has. */
-    private static long progress(ConsumerState consumer) {
-        long count = feedsSource(consumer) ? consumer.ackFloorStream() + consumer.ackedAt() : 0;
-        count += consumer.deadLetters() == null ? 0 : consumer.deadLetters().stored();
-        return count == 0 ? 0 : Hashing.hash(Hashing.hash(consumer.created()) + count);
-    }
-
-    private static boolean feedsSource(ConsumerState consumer) {
-        return consumer.config().ackPolicy() == AckPolicy.FLOW_CONTROL;
+        return HandOverProgress.of(consumer) != (copy == null ? 0 : HandOverProgress.of(copy));
     }
 
     private long mark(List<ConsumerState> senders) {
         return machine.features().standby().cut().id()
-                + senders.stream().mapToLong(ReceiverWaits::progress).sum();
+                + senders.stream().mapToLong(HandOverProgress::of).sum();
     }
 
     private List<String> receivers(String origin, List<ConsumerState> senders, List<Receiver> noted) {
@@ -218,7 +195,7 @@ final class ReceiverWaits {
                 .distinct()
                 .map(streams::taking)
                 .filter(Objects::nonNull);
-        if (senders.stream().anyMatch(ReceiverWaits::feedsSource)) {
+        if (senders.stream().anyMatch(HandOverProgress::feedsSource)) {
             receivers = Stream.concat(receivers, streams.all().filter(other -> takesFrom(other, origin)));
         }
         Stream<String> names = Stream.concat(
@@ -265,7 +242,7 @@ final class ReceiverWaits {
             return;
         }
         String standby = cut.receivers().get(index);
-        LetterRequest request = kept.containsKey(standby) ? FailoverService.stage(true) : FailoverService.copyNow();
+        LetterRequest request = kept.containsKey(standby) ? FailoverRequests.stage(true) : FailoverRequests.copyNow();
         round.call(standby, request, timeout.nanos(), reply -> {
             WaitingCut other = WaitingCut.of(reply);
             if (reply.isOk() && (other == null || other.equals(kept.get(standby)))) {

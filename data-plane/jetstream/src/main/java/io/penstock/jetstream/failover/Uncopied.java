@@ -43,7 +43,7 @@ public final class Uncopied {
         this.jobs = RedrivenJobs.uncopied(machine.consumers(), commonPast ? past.config() : null, commonEnd.key());
     }
 
-    /** @param reply the successor's answer to {@link FailoverService#past}; null when there is no successor any more */
+    /** @param reply the successor's answer to {@link FailoverRequests#past}; null when there is no successor any more */
     public static Uncopied of(StreamLeader stream, LetterReply reply) {
         if (reply == null) {
             return new Uncopied(stream, null);

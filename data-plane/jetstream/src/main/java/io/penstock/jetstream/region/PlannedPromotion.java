@@ -7,7 +7,7 @@ import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
-import io.penstock.jetstream.failover.FailoverService;
+import io.penstock.jetstream.failover.FailoverRequests;
 import io.penstock.jetstream.failover.StandbyStatus;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.cut.OriginSettings;
@@ -169,7 +169,7 @@ final class PlannedPromotion {
             giveUp(obstacle);
             return;
         }
-        askStandby(pending, mirror, FailoverService.finalCut(), left(), reply -> {
+        askStandby(pending, mirror, FailoverRequests.finalCut(), left(), reply -> {
             if (reply.isOk()) {
                 StandbyStatus status = StandbyStatus.read(reply.body());
                 if (faultOf(status).isEmpty()) {
@@ -299,7 +299,7 @@ final class PlannedPromotion {
             if (info != null && lastSequence(info) < originEnd && left() > 0) {
                 poll(this::awaitCopy);
             } else if (StreamRole.of(mirror).isStandby()) {
-                askStandby(pending, mirror, FailoverService.copyNow(), MAX_WAIT_NANOS, _ -> promoteAsItIs());
+                askStandby(pending, mirror, FailoverRequests.copyNow(), MAX_WAIT_NANOS, _ -> promoteAsItIs());
             } else {
                 promoteAsItIs();
             }
@@ -459,7 +459,7 @@ final class PlannedPromotion {
             next.accept(null);
             return;
         }
-        askStandby(pending, mirror, FailoverService.status(), MAX_WAIT_NANOS, reply -> {
+        askStandby(pending, mirror, FailoverRequests.status(), MAX_WAIT_NANOS, reply -> {
             if (reply.status() == LetterReply.Status.UNANSWERED) {
                 throw JsError.CLUSTER_NOT_AVAIL.raise();
             }

@@ -10,7 +10,7 @@ import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
-import io.penstock.jetstream.failover.FailoverService;
+import io.penstock.jetstream.failover.FailoverRequests;
 import io.penstock.jetstream.failover.Uncopied;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -58,7 +58,7 @@ public final class UncopiedRequests {
             return;
         }
         LetterCalls letters = new LetterCalls(stream.account());
-        letters.ask(successor.name(), FailoverService.past(), reply -> {
+        letters.ask(successor.name(), FailoverRequests.past(), reply -> {
             letters.close();
             try {
                 if (Calls.stillLed(call, TYPE, stream)) {
