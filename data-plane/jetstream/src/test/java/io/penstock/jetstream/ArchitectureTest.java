@@ -88,6 +88,14 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
+    @Test
+    void originAndStandbyDoNotUseEachOther() {
+        slices().matching(ROOT + ".failover.(origin|standby)")
+                .should()
+                .notDependOnEachOther()
+                .check(CLASSES);
+    }
+
     /** These classes reach optional state through {@code StateKind} and its interfaces. */
     @ParameterizedTest
     @ValueSource(

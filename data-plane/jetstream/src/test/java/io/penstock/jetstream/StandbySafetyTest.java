@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.failover.CutFeeds;
+import io.penstock.jetstream.failover.origin.CutFeeds;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.RecordType;

@@ -2,6 +2,13 @@ package io.penstock.jetstream.failover;
 
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.failover.origin.CutFeeds;
+import io.penstock.jetstream.failover.standby.FailoverMirror;
+import io.penstock.jetstream.failover.standby.Urgency;
+import io.penstock.jetstream.failover.wire.CutRequest;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
+import io.penstock.jetstream.failover.wire.OriginState;
+import io.penstock.jetstream.failover.wire.SuccessorPast;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;

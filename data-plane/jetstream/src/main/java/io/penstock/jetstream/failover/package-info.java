@@ -1,5 +1,2 @@
-/**
- * How a standby copies its origin. The origin's leader runs {@code CutFeeds}, and the standby's runs {@code FailoverMirror}
- * with a {@code CutTaker}.
- */
+/** How a standby copies its origin. {@code origin} and {@code standby} are the two sides, and share only {@code wire}. */
 package io.penstock.jetstream.failover;

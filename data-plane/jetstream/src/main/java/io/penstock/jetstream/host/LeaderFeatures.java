@@ -1,7 +1,7 @@
 package io.penstock.jetstream.host;
 
-import io.penstock.jetstream.failover.CutFeeds;
-import io.penstock.jetstream.failover.FailoverMirror;
+import io.penstock.jetstream.failover.origin.CutFeeds;
+import io.penstock.jetstream.failover.standby.FailoverMirror;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterLeader;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.mqtt.retained.RetainedLeader;

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.failover;
 
+import io.penstock.jetstream.failover.wire.CutAnswer;
 import io.penstock.protocol.binary.ByteReader;
 
 /** Recognises an origin's offers of cuts among the replies on a link. */

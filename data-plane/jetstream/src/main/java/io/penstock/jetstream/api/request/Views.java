@@ -10,7 +10,7 @@ import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.config.Supersession;
-import io.penstock.jetstream.failover.FailoverMirror;
+import io.penstock.jetstream.failover.standby.FailoverMirror;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.sourcing.SourceViews;

@@ -1,17 +1,17 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.protocol.binary.ByteWriter;
 
 /** Writes the requests to an origin or a standby. They travel as {@link LetterRequest}s, and {@code FailoverService} answers them. */
 public final class FailoverRequests {
-    static final int COPY_NOW = LetterRequest.ForFailover.COPY_NOW;
-    static final int ORIGIN_STATE = 'G';
-    static final int CUT = 'K';
-    static final int PAGE = 'P';
-    static final int STATUS = 'T';
-    static final int FINAL_CUT = 'F';
-    static final int PAST = 'A';
+    public static final int COPY_NOW = LetterRequest.ForFailover.COPY_NOW;
+    public static final int ORIGIN_STATE = 'G';
+    public static final int CUT = 'K';
+    public static final int PAGE = 'P';
+    public static final int STATUS = 'T';
+    public static final int FINAL_CUT = 'F';
+    public static final int PAST = 'A';
 
     private FailoverRequests() {}
 
@@ -21,7 +21,7 @@ public final class FailoverRequests {
     }
 
     /** As {@link #copyNow}, but a cut that would have to wait is only staged. The answer is then a {@code WaitingCut}. */
-    static LetterRequest stage(boolean keep) {
+    public static LetterRequest stage(boolean keep) {
         return request(begin(COPY_NOW).bool(keep));
     }
 
@@ -41,17 +41,17 @@ public final class FailoverRequests {
     }
 
     /** Asks for an {@link OriginState}. */
-    static LetterRequest originState() {
+    public static LetterRequest originState() {
         return request(begin(ORIGIN_STATE));
     }
 
     /** Asks for a {@link CutAnswer}. */
-    static LetterRequest cut(CutRequest request) {
+    public static LetterRequest cut(CutRequest request) {
         return request(request.write(begin(CUT)));
     }
 
     /** Asks for the next {@link CutPage}s; they count from 0. */
-    static LetterRequest page(String standby, long cut, int number, int bytes, int pages) {
+    public static LetterRequest page(String standby, long cut, int number, int bytes, int pages) {
         return request(begin(PAGE)
                 .text(standby)
                 .int64(cut)

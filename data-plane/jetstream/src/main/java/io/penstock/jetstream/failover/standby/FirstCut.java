@@ -1,5 +1,6 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
+import io.penstock.jetstream.failover.wire.OriginState;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.Source;

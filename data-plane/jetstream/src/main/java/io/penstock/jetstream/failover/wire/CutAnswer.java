@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.Receivers.Receiver;
@@ -7,7 +7,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
 
 /** What an origin answers to a {@link CutRequest}. */
-sealed interface CutAnswer {
+public sealed interface CutAnswer {
     byte[] encode();
 
     /** The origin is still searching for its removals. The standby asks again. */

@@ -1,10 +1,11 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.origin;
 
 import io.penstock.jetstream.config.Demotion;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.Successor;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.failover.wire.SuccessorPast;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.RedrivenJobs;
 import io.penstock.jetstream.state.cut.Epochs;
@@ -43,7 +44,7 @@ public final class Uncopied {
         this.jobs = RedrivenJobs.uncopied(machine.consumers(), commonPast ? past.config() : null, commonEnd.key());
     }
 
-    /** @param reply the successor's answer to {@link FailoverRequests#past}; null when there is no successor any more */
+    /** @param reply the successor's answer to {@code FailoverRequests.past}; null when there is no successor any more */
     public static Uncopied of(StreamLeader stream, LetterReply reply) {
         if (reply == null) {
             return new Uncopied(stream, null);

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.state.StreamMachine;
@@ -18,9 +18,9 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param cut that cut
  * @param messages how many it holds now up to the cut's last sequence
  */
-record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfig config) {
+public record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfig config) {
     /** Called on the stream's loop. */
-    static LetterReply answer(StreamLeader stream) {
+    public static LetterReply answer(StreamLeader stream) {
         StreamMachine machine = stream.machine();
         if (machine.config().mirror() != null) {
             return LetterReply.refused("stream " + stream.name() + " is still a mirror");
@@ -37,7 +37,7 @@ record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfi
         return LetterReply.ok(out.toBytes());
     }
 
-    static SuccessorPast read(byte[] body) {
+    public static SuccessorPast read(byte[] body) {
         ByteReader in = new ByteReader(body);
         String predecessor = in.text();
         CutHead cut = CutHead.read(in);

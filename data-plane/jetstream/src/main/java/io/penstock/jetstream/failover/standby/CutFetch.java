@@ -1,7 +1,10 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.failover.wire.CutAnswer;
+import io.penstock.jetstream.failover.wire.CutPage;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.CutRecord;

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.cut.OriginTerm;
@@ -18,7 +18,7 @@ import io.penstock.storage.StreamStore;
  * @param lastAtStart the origin's last sequence when its leader began
  * @param sample the origin's newest message that the standby should have too, or 0
  */
-record Provenance(
+public record Provenance(
         String identity,
         String predecessor,
         long predecessorLast,
@@ -34,10 +34,10 @@ record Provenance(
      * @param id see {@link OriginTerm#leader}
      * @param nextConsumerAtStart the id that the origin's next consumer was to get when this leader began
      */
-    record Leader(long id, long lastAtStart, long nextConsumerAtStart) {}
+    public record Leader(long id, long lastAtStart, long nextConsumerAtStart) {}
 
     /** @param sampleUpTo 0 for no sample */
-    static Provenance of(StreamLeader origin, Leader leader, long sampleUpTo) {
+    public static Provenance of(StreamLeader origin, Leader leader, long sampleUpTo) {
         StreamStore store = origin.machine().store();
         StandbyState past = origin.machine().features().standby();
         long sample = sampleUpTo == 0 ? 0 : store.lastSequence(SubjectFilter.ALL, sampleUpTo);
@@ -53,7 +53,7 @@ record Provenance(
     }
 
     /** Why the standby must not take the cut; null when it may. */
-    String damage(StreamMachine standby) {
+    public String damage(StreamMachine standby) {
         StreamStore store = standby.store();
         String known = standby.features().positions().of(Source.MIRROR_KEY).identity();
         StandbyState state = standby.features().standby();

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
@@ -6,6 +6,9 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
+import io.penstock.jetstream.failover.wire.OriginState;
+import io.penstock.jetstream.failover.wire.StandbyStatus;
 import io.penstock.jetstream.sourcing.MirrorFeed;
 import io.penstock.jetstream.sourcing.Progress;
 import io.penstock.jetstream.sourcing.Stall;
@@ -174,7 +177,7 @@ public final class FailoverMirror implements MirrorFeed {
     }
 
     /** Has a round begin after this call. {@code done} gets its error, which is empty after a success. */
-    void copyNow(Urgency asked, Consumer<String> done) {
+    public void copyNow(Urgency asked, Consumer<String> done) {
         if (!isRunning() || waiting.size() >= MAX_WAITING) {
             done.accept(isRunning() ? CATCHING_UP : "the mirror is sealed or suspended");
             return;
@@ -187,7 +190,7 @@ public final class FailoverMirror implements MirrorFeed {
     }
 
     /** Call it when the round ends. A standby that has stopped for good does not count as one any more. */
-    LetterReply answerToSender(Urgency asked, String error) {
+    public LetterReply answerToSender(Urgency asked, String error) {
         WaitingCut staged = receiverWaits.staged();
         if (staged != null && asked.onlyStages()) {
             return LetterReply.ok(staged.encode());
@@ -226,7 +229,7 @@ public final class FailoverMirror implements MirrorFeed {
         return status(error());
     }
 
-    StandbyStatus status(String error) {
+    public StandbyStatus status(String error) {
         long last = machine.store().state().lastSequence();
         boolean hasCut = state.config() != null;
         return new StandbyStatus(

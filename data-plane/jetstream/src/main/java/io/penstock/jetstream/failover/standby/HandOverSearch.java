@@ -1,9 +1,10 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
@@ -15,7 +15,7 @@ import io.penstock.protocol.binary.ByteWriter;
  * @param deletions how many deletions the origin had recorded at the standby's last cut
  * @param receivers the same for its hand-overs
  */
-record CutRequest(
+public record CutRequest(
         String standby,
         long session,
         long cut,
@@ -26,13 +26,13 @@ record CutRequest(
         long deletions,
         long receivers) {
     /** The deletions of a standby that has no cut yet, and both counts of one of cluster version 12. */
-    static final long UNKNOWN = Long.MAX_VALUE;
+    public static final long UNKNOWN = Long.MAX_VALUE;
 
     /** A request waits so long for a new message. Other changes are answered at its end. */
-    static final long HOLD_NANOS = 1_000_000_000L;
+    public static final long HOLD_NANOS = 1_000_000_000L;
 
     /** An id for a cut, a session or a leader. Never 0. */
-    static long newId(StreamLeader stream) {
+    public static long newId(StreamLeader stream) {
         return (stream.group().random().nextLong() ^ stream.group().loop().now()) | 1;
     }
 
@@ -41,7 +41,7 @@ record CutRequest(
         return out.bool(allConsumers).bool(urgent).varint(deletions).varint(receivers);
     }
 
-    static CutRequest read(ByteReader in) {
+    public static CutRequest read(ByteReader in) {
         return new CutRequest(
                 in.text(),
                 in.int64(),

@@ -1,8 +1,13 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
+import io.penstock.jetstream.failover.wire.CutAnswer;
+import io.penstock.jetstream.failover.wire.CutRequest;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
+import io.penstock.jetstream.failover.wire.HandOverProgress;
+import io.penstock.jetstream.failover.wire.Provenance;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.sourcing.Progress;

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.SkippedSequences;
@@ -13,11 +13,11 @@ import io.penstock.storage.StreamState;
  * @param created when the origin was created or restored, or began anew in memory
  * @param first the origin has removed everything below this sequence; 0 if it has lost messages to damage
  */
-record OriginState(String identity, long created, SkippedSequences skipped, long first, long last) {
+public record OriginState(String identity, long created, SkippedSequences skipped, long first, long last) {
     /** Fields that 0.6.0 has in this message, and does not use before a cut. */
     private static final int UNUSED_BYTES = 18;
 
-    static OriginState of(StreamLeader stream) {
+    public static OriginState of(StreamLeader stream) {
         StreamMachine machine = stream.machine();
         StreamState state = machine.store().state();
         long first = state.messages() == 0 ? state.lastSequence() + 1 : state.firstSequence();
@@ -29,14 +29,14 @@ record OriginState(String identity, long created, SkippedSequences skipped, long
                 state.lastSequence());
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteWriter out = new ByteWriter(128).text(identity).int64(created);
         out.varint(skipped.first()).varint(skipped.last()).raw(new byte[UNUSED_BYTES], 0, UNUSED_BYTES);
         // 0.6.0 reads two more numbers.
         return out.varint(first).varint(last).varint(0).varint(0).toBytes();
     }
 
-    static OriginState read(ByteReader in) {
+    public static OriginState read(ByteReader in) {
         String identity = in.text();
         long created = in.int64();
         SkippedSequences skipped = new SkippedSequences(in.varint(), in.varint());

@@ -1,7 +1,10 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.failover.wire.CutAnswer;
+import io.penstock.jetstream.failover.wire.FailoverRequests;
+import io.penstock.jetstream.failover.wire.HandOverProgress;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;

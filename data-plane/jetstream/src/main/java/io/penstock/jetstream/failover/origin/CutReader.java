@@ -1,6 +1,7 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.origin;
 
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.failover.wire.CutPage;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;

@@ -1,6 +1,7 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.consensus.SendWindow;
+import io.penstock.jetstream.failover.wire.CutPage;
 
 /** Fits the size of a cut's pages, their number in flight and the time allowed for one, to the link. Pure. */
 final class PageSize {

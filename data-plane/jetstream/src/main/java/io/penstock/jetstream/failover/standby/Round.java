@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;

@@ -1,7 +1,10 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.origin;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.failover.wire.CutPage;
+import io.penstock.jetstream.failover.wire.CutRequest;
+import io.penstock.jetstream.failover.wire.Provenance;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
@@ -84,7 +87,7 @@ public final class CutFeeds implements StreamFeature {
         byStandby.forEach((_, feed) -> feed.wake());
     }
 
-    void ask(CutRequest request, Consumer<LetterReply> reply) {
+    public void ask(CutRequest request, Consumer<LetterReply> reply) {
         CutFeed feed = byStandby.get(request.standby());
         if (!running || (feed == null && byStandby.size() >= MAX_STANDBYS)) {
             String why = running ? " has " + MAX_STANDBYS + " other failover mirrors" : " is not served";
@@ -107,7 +110,7 @@ public final class CutFeeds implements StreamFeature {
         }
     }
 
-    void page(String standby, long cut, int number, long bytes, long pages, Consumer<LetterReply> reply) {
+    public void page(String standby, long cut, int number, long bytes, long pages, Consumer<LetterReply> reply) {
         CutFeed feed = byStandby.get(standby);
         if (feed == null
                 || !feed.page(

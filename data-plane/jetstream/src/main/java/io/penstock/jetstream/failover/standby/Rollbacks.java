@@ -1,5 +1,6 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
+import io.penstock.jetstream.failover.wire.CutAnswer;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
@@ -9,7 +10,7 @@ import io.penstock.jetstream.state.cut.StandbyState;
 import java.util.List;
 
 /**
- * Recognises an origin that was rolled back without losing a message; {@link Provenance} finds lost messages. A cut
+ * Recognises an origin that was rolled back without losing a message; {@code Provenance} finds lost messages. A cut
  * without an id is not compared, because it may come from another stream. Pure.
  */
 final class Rollbacks {

@@ -1,8 +1,13 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.origin;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.failover.wire.CutAnswer;
+import io.penstock.jetstream.failover.wire.CutPage;
+import io.penstock.jetstream.failover.wire.CutRequest;
+import io.penstock.jetstream.failover.wire.HandOverProgress;
+import io.penstock.jetstream.failover.wire.Provenance;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.Cut;

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -29,7 +29,7 @@ public record StandbyStatus(
         String error,
         StreamConfig promoted) {
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteWriter out = new ByteWriter(1024).bool(takesCuts).varint(cutAt);
         out.varint(lastSequence).varint(originLast).varint(gap).varint(missingConsumers);
         out.bool(stopped).text(error).bool(promoted != null);

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.wire;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -11,21 +11,21 @@ import io.penstock.protocol.binary.ByteWriter;
  * @param number counts from 0
  * @param more whether the next page follows without a request
  */
-record CutPage(int count, long last, byte[] messages, int stateLength, byte[] state, int number, boolean more) {
-    static final int MIN_BYTES = 64 << 10;
-    static final int MAX_BYTES = 2 << 20;
+public record CutPage(int count, long last, byte[] messages, int stateLength, byte[] state, int number, boolean more) {
+    public static final int MIN_BYTES = 64 << 10;
+    public static final int MAX_BYTES = 2 << 20;
 
     /** The most pages that answer one request. */
-    static final int MAX_PAGES = 4;
+    public static final int MAX_PAGES = 4;
 
     /** A standby applies a page in one turn. */
-    static final int MAX_MESSAGES = 8_192;
+    public static final int MAX_MESSAGES = 8_192;
 
-    int bytes() {
+    public int bytes() {
         return messages.length + state.length;
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteWriter out = new ByteWriter(bytes() + 48).varint(count).varint(last);
         return out.block(messages)
                 .varint(stateLength)
@@ -35,7 +35,7 @@ record CutPage(int count, long last, byte[] messages, int stateLength, byte[] st
                 .toBytes();
     }
 
-    static CutPage read(ByteReader in) {
+    public static CutPage read(ByteReader in) {
         return new CutPage(
                 (int) in.varint(),
                 in.varint(),

@@ -1,7 +1,7 @@
-package io.penstock.jetstream.failover;
+package io.penstock.jetstream.failover.standby;
 
 /** Who waits for a standby's next cut. A round that serves several takes the one that is listed last. */
-enum Urgency {
+public enum Urgency {
     NONE,
     /** A stream that has handed messages over to the origin. */
     HAND_OVER,
