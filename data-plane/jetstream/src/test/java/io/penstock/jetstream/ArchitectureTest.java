@@ -27,8 +27,6 @@ class ArchitectureTest {
     private static final List<String> LAYERS = List.of(
             "",
             ".node",
-            ".aside.node",
-            ".mqtt.node",
             ".region",
             ".cluster",
             ".api.cluster",

@@ -18,7 +18,7 @@ import io.penstock.broker.options.MqttOptions;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.loop.clock.ClockWatch;
 import io.penstock.jetstream.mqtt.link.LinkClient;
-import io.penstock.jetstream.mqtt.node.NodeSessions;
+import io.penstock.jetstream.node.mqtt.NodeSessions;
 import io.penstock.jetstream.mqtt.wire.Request;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;

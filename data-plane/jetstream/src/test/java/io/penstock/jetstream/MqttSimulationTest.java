@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.broker.options.MqttOptions;
-import io.penstock.jetstream.mqtt.node.NodeSessions;
+import io.penstock.jetstream.node.mqtt.NodeSessions;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.broker.mqtt.port.Will;
 import io.penstock.broker.options.MqttOptions;
 import io.penstock.jetstream.host.GroupHosts;
-import io.penstock.jetstream.mqtt.node.NodeSessions;
+import io.penstock.jetstream.node.mqtt.NodeSessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

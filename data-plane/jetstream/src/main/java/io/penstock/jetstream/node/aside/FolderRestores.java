@@ -1,4 +1,4 @@
-package io.penstock.jetstream.aside.node;
+package io.penstock.jetstream.node.aside;
 
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.catalog.StandaloneCatalog;

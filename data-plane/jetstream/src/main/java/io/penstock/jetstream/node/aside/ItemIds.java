@@ -1,4 +1,4 @@
-package io.penstock.jetstream.aside.node;
+package io.penstock.jetstream.node.aside;
 
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;

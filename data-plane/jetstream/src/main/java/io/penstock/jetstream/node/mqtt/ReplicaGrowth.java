@@ -1,4 +1,4 @@
-package io.penstock.jetstream.mqtt.node;
+package io.penstock.jetstream.node.mqtt;
 
 import io.penstock.broker.Management;
 import io.penstock.jetstream.assignment.Assignments;

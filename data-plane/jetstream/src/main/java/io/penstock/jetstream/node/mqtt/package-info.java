@@ -1,2 +1,2 @@
 /** The broker's MQTT session port, on the node that has the connection. */
-package io.penstock.jetstream.mqtt.node;
+package io.penstock.jetstream.node.mqtt;

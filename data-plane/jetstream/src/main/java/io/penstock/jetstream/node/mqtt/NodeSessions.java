@@ -1,4 +1,4 @@
-package io.penstock.jetstream.mqtt.node;
+package io.penstock.jetstream.node.mqtt;
 
 import io.penstock.broker.mqtt.port.Attach;
 import io.penstock.broker.mqtt.port.MqttSession;

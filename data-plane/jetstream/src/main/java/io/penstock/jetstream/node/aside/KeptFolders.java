@@ -1,11 +1,11 @@
-package io.penstock.jetstream.aside.node;
+package io.penstock.jetstream.node.aside;
 
 import io.penstock.jetstream.aside.KeptItem;
 import io.penstock.jetstream.aside.KeptItems;
 import io.penstock.jetstream.aside.KeptRegistry;
-import io.penstock.jetstream.aside.node.FolderScan.Folder;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.node.aside.FolderScan.Folder;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.store.KeptStream;

@@ -13,4 +13,4 @@
  * <p>{@code ACCOUNT.PURGE} deletes the account's folders on each node that hears it, and so does deleting the claims of
  * an account without streams. A damaged journal has all accounts' entries and stays.
  */
-package io.penstock.jetstream.aside.node;
+package io.penstock.jetstream.node.aside;
