@@ -13,28 +13,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What tests read from a stream's archive. */
-final class ArchiveContents {
+public final class ArchiveContents {
     private ArchiveContents() {}
 
-    static String payload(long sequence) {
+    public static String payload(long sequence) {
         return "<" + sequence + ">" + "x".repeat(200);
     }
 
-    static List<String> objectNames(StreamMachine stream) {
+    public static List<String> objectNames(StreamMachine stream) {
         return stream.archive().objects().values().stream()
                 .map(mapped -> mapped.object().name())
                 .toList();
     }
 
     /** Reads and verifies the stream's messages as a backup does. */
-    static List<Long> readable(StreamMachine stream) throws IOException {
+    public static List<Long> readable(StreamMachine stream) throws IOException {
         try (FrozenMessages frozen = stream.store().freeze()) {
             return verified(frozen::next);
         }
     }
 
     /** The sequences in the stream's objects, including deleted ones. */
-    static List<Long> inObjects(StreamMachine stream, TestingObjects objects) throws IOException {
+    public static List<Long> inObjects(StreamMachine stream, TestingObjects objects) throws IOException {
         List<Long> all = new ArrayList<>();
         for (MappedObject mapped : stream.archive().objects().values()) {
             all.addAll(verified(objects.archive(1 << 20).read(mapped.object(), mapped.first())));
@@ -42,7 +42,7 @@ final class ArchiveContents {
         return all;
     }
 
-    static List<Long> verified(MessageSource messages) throws IOException {
+    public static List<Long> verified(MessageSource messages) throws IOException {
         List<Long> sequences = new ArrayList<>();
         for (StoredMessage message = messages.next(); message != null; message = messages.next()) {
             assertThat(Stored.payload(message)).isEqualTo(payload(message.sequence()));

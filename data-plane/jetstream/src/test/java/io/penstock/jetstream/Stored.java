@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What tests read from a stream's store. */
-final class Stored {
+public final class Stored {
     private Stored() {}
 
-    static List<StoredMessage> messages(StreamLeader stream) {
+    public static List<StoredMessage> messages(StreamLeader stream) {
         return messages(stream.machine().store());
     }
 
-    static List<StoredMessage> messages(StreamStore store) {
+    public static List<StoredMessage> messages(StreamStore store) {
         List<StoredMessage> all = new ArrayList<>();
         for (long sequence = store.nextSequence(SubjectFilter.ALL, 1);
                 sequence != 0;
@@ -29,7 +29,7 @@ final class Stored {
     }
 
     /** Fetches an archived message first. */
-    static StoredMessage load(StreamStore store, long sequence) {
+    public static StoredMessage load(StreamStore store, long sequence) {
         if (!(store.prefetch(sequence) instanceof RemoteRead read)) {
             return store.load(sequence);
         }
@@ -44,20 +44,20 @@ final class Stored {
         }
     }
 
-    static List<String> payloads(StreamLeader stream) {
+    public static List<String> payloads(StreamLeader stream) {
         return messages(stream).stream().map(Stored::payload).toList();
     }
 
-    static String payload(StoredMessage message) {
+    public static String payload(StoredMessage message) {
         return new String(message.payload(), StandardCharsets.UTF_8);
     }
 
-    static String header(StoredMessage message, String name) {
+    public static String header(StoredMessage message, String name) {
         return Headers.value(message.headers(), name);
     }
 
     /** JSON with single quotes for double ones. */
-    static String json(String text) {
+    public static String json(String text) {
         return text.replace('\'', '"');
     }
 }

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A further account on a {@link TestingSimNode}. */
-final class TestingAccount {
+public final class TestingAccount {
 
-    final TestingInternalClient client;
+    public final TestingInternalClient client;
     private final TestingSimNode node;
     private int inboxes;
 
-    TestingAccount(TestingSimNode node, String name) {
+    public TestingAccount(TestingSimNode node, String name) {
         this.node = node;
         this.client = new TestingInternalClient(name);
         node.hosts.enable(name, client, TestingSimNode.UNLIMITED);
@@ -20,7 +20,7 @@ final class TestingAccount {
     }
 
     /** The first reply, or null. */
-    JsonNode request(String subject, String payload) {
+    public JsonNode request(String subject, String payload) {
         List<TestingSimNode.Message> replies = new ArrayList<>();
         String inbox = "_INBOX." + ++inboxes;
         var subscription = client.subscribe(inbox, m -> replies.add(TestingSimNode.Message.of(m)));
@@ -30,7 +30,7 @@ final class TestingAccount {
         return replies.isEmpty() ? null : TestingSimNode.json(replies.getFirst());
     }
 
-    JsonNode api(String subject, String body) {
+    public JsonNode api(String subject, String body) {
         return request("$JS.API." + subject, body);
     }
 }

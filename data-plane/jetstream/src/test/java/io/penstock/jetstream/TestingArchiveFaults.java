@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.function.IntConsumer;
 
 /** The faults that simulations play against the object store. Each ends by itself, in virtual time. */
-final class TestingArchiveFaults {
-    static final String BY_AGE = Stored.json("'metadata':{'penstock.archive_after':'1s'}");
-    static final String BY_SIZE = Stored.json("'metadata':{'penstock.local_bytes':'1KiB'}");
+public final class TestingArchiveFaults {
+    public static final String BY_AGE = Stored.json("'metadata':{'penstock.archive_after':'1s'}");
+    public static final String BY_SIZE = Stored.json("'metadata':{'penstock.local_bytes':'1KiB'}");
 
     private static final int NO_MESSAGE = 10037;
     private static final int MAX_SWEEP_SECONDS = 300;
@@ -36,7 +36,7 @@ final class TestingArchiveFaults {
     private Fault fault;
     private long until;
 
-    TestingArchiveFaults(TestingCluster cluster, TestingObjects objects) {
+    public TestingArchiveFaults(TestingCluster cluster, TestingObjects objects) {
         this.cluster = cluster;
         this.objects = objects;
         this.random = cluster.random();
@@ -61,7 +61,7 @@ final class TestingArchiveFaults {
     }
 
     /** Makes a node's requests take time, so that they overtake each other and outlive leaders. */
-    void delay(String node, TestingLoops loops) {
+    public void delay(String node, TestingLoops loops) {
         var loop = cluster.loop(node);
         loops.remote = task -> {
             long hang = is(Fault.HANG) ? until - cluster.now() : 0;
@@ -70,7 +70,7 @@ final class TestingArchiveFaults {
     }
 
     /** May begin a fault, and lets messages age. */
-    void step() {
+    public void step() {
         if (random.nextInt(12) == 0) {
             fault = Fault.values()[random.nextInt(Fault.values().length)];
             until = cluster.now() + random.nextLong(8 * SECOND);
@@ -78,12 +78,12 @@ final class TestingArchiveFaults {
         cluster.run(random.nextLong(SECOND / 4));
     }
 
-    void heal() {
+    public void heal() {
         fault = null;
     }
 
     /** A get may fail or stay unanswered, but never deny or change a message. */
-    static void checkGet(JsonNode answer, String value) {
+    public static void checkGet(JsonNode answer, String value) {
         if (answer == null) {
             return;
         }
@@ -96,7 +96,7 @@ final class TestingArchiveFaults {
     }
 
     /** Call this after deleting all streams. */
-    void assertNoObjectIsLeft(IntConsumer runWithCheckpoints) {
+    public void assertNoObjectIsLeft(IntConsumer runWithCheckpoints) {
         for (int i = 0; i < MAX_SWEEP_SECONDS && !objects.names().isEmpty(); i++) {
             runWithCheckpoints.accept(1);
         }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The stream assignments of a simulated cluster that has no metadata group. */
-final class TestingAssignments {
-    final Map<String, StreamAssignment> streams = new TreeMap<>();
+public final class TestingAssignments {
+    public final Map<String, StreamAssignment> streams = new TreeMap<>();
     long index;
 
     /** Describes the assignments and each replica, for a failure message. */

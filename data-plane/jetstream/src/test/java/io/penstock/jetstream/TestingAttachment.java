@@ -24,58 +24,58 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** A connection of account A at the session port, in virtual time. It acknowledges each delivery at once. */
-final class TestingAttachment implements SessionListener {
-    final MqttSession session;
-    final List<String> received = new ArrayList<>();
-    String ended;
+public final class TestingAttachment implements SessionListener {
+    public final MqttSession session;
+    public final List<String> received = new ArrayList<>();
+    public String ended;
 
     private final LongConsumer passTime;
     private boolean attached;
 
-    TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId) {
+    public TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId) {
         this(hosts, passTime, clientId, null);
     }
 
-    TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId, Will will) {
+    public TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId, Will will) {
         this.passTime = passTime;
         this.session = new NodeSessions(hosts, () -> MqttOptions.plain("", 0), _ -> -1)
                 .attach("A", new Attach(clientId, false, 3_600, 16, will, "U" + clientId), this);
         await(() -> attached || ended != null);
     }
 
-    static MqttMessage message(String subject, String payload) {
+    public static MqttMessage message(String subject, String payload) {
         return new MqttMessage(subject, TestingSimNode.headers("Nmqtt-Pub", "1"), payload.getBytes(UTF_8));
     }
 
-    void await(BooleanSupplier condition) {
+    public void await(BooleanSupplier condition) {
         for (int i = 0; i < 3_000 && !condition.getAsBoolean(); i++) {
             passTime.accept(10_000_000);
         }
         assertThat(condition.getAsBoolean()).as("ended: %s", ended).isTrue();
     }
 
-    <T> Result<T> result(Consumer<Consumer<Result<T>>> request) {
+    public <T> Result<T> result(Consumer<Consumer<Result<T>>> request) {
         List<Result<T>> results = new ArrayList<>();
         request.accept(results::add);
         await(() -> !results.isEmpty());
         return results.getFirst();
     }
 
-    void subscribe(String filter) {
+    public void subscribe(String filter) {
         List<TopicSubscription> wanted = List.of(new TopicSubscription(filter, 1, false, false, 0));
         assertThat(subscribe(wanted)).isInstanceOf(Result.Done.class);
     }
 
-    Result<Long> subscribe(List<TopicSubscription> wanted) {
+    public Result<Long> subscribe(List<TopicSubscription> wanted) {
         return result(done -> session.subscribe(wanted, done));
     }
 
-    Result<Void> retain(MqttMessage message) {
+    public Result<Void> retain(MqttMessage message) {
         return result(done -> session.retain(message, done));
     }
 
     /** Reads all pages, as {@code subject=payload}. */
-    List<String> retained(String pattern) {
+    public List<String> retained(String pattern) {
         List<String> found = new ArrayList<>();
         for (RetainedPage.Cursor next = RetainedPage.Cursor.START; next != null; ) {
             RetainedPage.Cursor from = next;

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /** The checkpoint of a simulated node, written on the group's loop. */
-final class TestingCheckpoint {
+public final class TestingCheckpoint {
     private TestingCheckpoint() {}
 
     /** Writes a group's changed parts and lets its log go; runs {@code done} only if a checkpoint was made. */
-    static void write(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts, Runnable done) {
+    public static void write(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts, Runnable done) {
         log.beginCheckpoint(writing(log, stores, parts, true, done));
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** The faults that simulations play against {@link TestingSimCluster}. At most one node is down or cut off at a time. */
-final class TestingFaults {
+public final class TestingFaults {
     private static final long MILLI = 1_000_000L;
 
     private final TestingSimCluster nodes;
@@ -26,14 +26,14 @@ final class TestingFaults {
     private String cutOff;
     private int checkpoints;
 
-    TestingFaults(TestingSimCluster nodes) {
+    public TestingFaults(TestingSimCluster nodes) {
         this.nodes = nodes;
         this.random = nodes.cluster.random();
         nodes.cluster.onPersist((node, what) -> dangerous && allUp() && cutOff == null && random.nextInt(60) == 0);
     }
 
     /** Plays a run with archived streams and a failing object store, then deletes the streams. */
-    void withArchive(Runnable run) {
+    public void withArchive(Runnable run) {
         archive = new TestingArchiveFaults(nodes.cluster, nodes.objects);
         run.run();
         assertThat(nodes.objects.requests(TestingObjects.Operation.PUT)).isPositive();
@@ -45,16 +45,16 @@ final class TestingFaults {
         archive.assertNoObjectIsLeft(nodes::runWithCheckpoints);
     }
 
-    boolean archives() {
+    public boolean archives() {
         return archive != null;
     }
 
     /** Creates a stream, which is archived in a run {@link #withArchive}. */
-    void create(String name, String settings) {
+    public void create(String name, String settings) {
         nodes.create(name, archives() ? settings + "," + TestingArchiveFaults.BY_AGE : settings);
     }
 
-    void beginStep() {
+    public void beginStep() {
         dangerous = true;
         if (archives()) {
             nodes.nodes.values().forEach(node -> archive.delay(node.name, node.loops));
@@ -68,12 +68,12 @@ final class TestingFaults {
     }
 
     /** Sets whether a node may die whenever something gets to its disk. */
-    void dangerous(boolean value) {
+    public void dangerous(boolean value) {
         dangerous = value;
     }
 
     /** Ends all faults, and waits until the streams have arrived and the replicas are level. */
-    void end(Collection<String> streams) {
+    public void end(Collection<String> streams) {
         dangerous = false;
         bury();
         restart();
@@ -90,7 +90,7 @@ final class TestingFaults {
     }
 
     /** Lets the replicas compare their digests, which must find no difference. */
-    void assertNoDivergence() {
+    public void assertNoDivergence() {
         compare();
         nodes.cluster.run(10 * SECOND);
         nodes.nodes
@@ -105,7 +105,7 @@ final class TestingFaults {
     }
 
     /** Follows up on nodes that died at a moment of the dice's choice. */
-    void bury() {
+    public void bury() {
         for (String name : nodes.cluster.nodes()) {
             if (!nodes.cluster.up(name)) {
                 nodes.died(name, random.nextBoolean());
@@ -118,7 +118,7 @@ final class TestingFaults {
         return names.get(random.nextInt(names.size()));
     }
 
-    void checkpoint() {
+    public void checkpoint() {
         String name = anyNode();
         boolean partial = ++checkpoints % 3 == 0;
         nodes.cluster.loop(name).execute(() -> {
@@ -131,13 +131,13 @@ final class TestingFaults {
         nodes.cluster.run(MILLI);
     }
 
-    void crash() {
+    public void crash() {
         if (allUp() && cutOff == null) {
             nodes.crash(anyNode(), random.nextBoolean());
         }
     }
 
-    void restart() {
+    public void restart() {
         for (String name : nodes.cluster.nodes()) {
             if (!nodes.cluster.up(name) && !nodes.nodes.containsKey(name)) {
                 nodes.restart(name);
@@ -157,7 +157,7 @@ final class TestingFaults {
         }
     }
 
-    void isolate() {
+    public void isolate() {
         if (allUp() && cutOff == null) {
             cutOff = anyNode();
             nodes.isolate(cutOff);
@@ -165,7 +165,7 @@ final class TestingFaults {
     }
 
     /** Any of the nodes, perhaps all, stand still for up to three seconds while the run goes on. */
-    void pause() {
+    public void pause() {
         long nanos = random.nextLong(3 * SECOND);
         for (String name : nodes.nodes.keySet()) {
             if (random.nextBoolean()) {
@@ -175,27 +175,27 @@ final class TestingFaults {
     }
 
     /** One node hears late of where streams are, the others at once. */
-    void late() {
+    public void late() {
         nodes.lateness.clear();
         nodes.lateness.put(anyNode(), random.nextLong(5 * SECOND));
     }
 
     /** The replicas compare: they are equal all the time, so nothing may come of it. */
-    void compare() {
+    public void compare() {
         nodes.nodes
                 .values()
                 .forEach(node -> node.groups.forEach(
                         group -> nodes.cluster.loop(node.name).execute(group.engine::compareReplicas)));
     }
 
-    void move(String stream) {
+    public void move(String stream) {
         String[] groups = {TestingSimCluster.GROUP, TestingSimCluster.OTHER, "solo:n1", "solo:n3"};
         String target = groups[random.nextInt(groups.length)];
         // To where it is means to stay.
         nodes.move(stream, target.equals(nodes.group(stream)) ? "" : target);
     }
 
-    void equal(String when) {
+    public void equal(String when) {
         Map<Long, List<String>> byHash = new HashMap<>();
         for (Node node : nodes.nodes.values()) {
             long hash = node.groups.get(0).engine.streams().stateHash()

@@ -21,8 +21,8 @@ import java.util.Set;
  * Routing between regions of one node each, in virtual time, by the broker's rules: accounts apart, queue members of the
  * sender's region first, and no API request across.
  */
-final class TestingGateways {
-    static final long LATENCY = 20_000_000L;
+public final class TestingGateways {
+    public static final long LATENCY = 20_000_000L;
 
     private record Sub(
             String region, String account, String pattern, String queue, InternalClient.InternalHandler handler) {}
@@ -33,34 +33,34 @@ final class TestingGateways {
     private final Set<String> cut = new HashSet<>();
 
     /** Regions whose gateways seem up and carry nothing. */
-    final Set<String> silent = new HashSet<>();
+    public final Set<String> silent = new HashSet<>();
 
     /** Whether the gateways that are down have an open connection, as during a slow handshake. */
-    boolean connecting;
+    public boolean connecting;
 
     /** Whether the system account's messages are dropped, so that regions do not learn of each other's streams. */
-    boolean systemSilent;
+    public boolean systemSilent;
 
     /** Whether regions do not say that they record supersessions, as in release 0.5. */
-    boolean withoutSupersession;
+    public boolean withoutSupersession;
 
     /** The streams that hear nothing from their standbys. */
-    final Set<String> deaf = new HashSet<>();
+    public final Set<String> deaf = new HashSet<>();
 
     /** Whether streams store dead letters without their senders hearing of it. */
-    boolean unconfirmedLetters;
+    public boolean unconfirmedLetters;
 
     /** Counts down the messages of a megabyte or more between regions; the one that reaches 0 is lost. */
-    int largeUntilLoss;
+    public int largeUntilLoss;
 
     /** Delays each message by its size. */
-    long nanosPerByte;
+    public long nanosPerByte;
 
     /** The payloads of account A that went from one region to another. */
-    long carriedBytes;
+    public long carriedBytes;
 
     /** Told when gateways come up. */
-    final List<Runnable> listeners = new ArrayList<>();
+    public final List<Runnable> listeners = new ArrayList<>();
 
     private final GroupLoop loop;
     private final List<Sub> subs = new ArrayList<>();
@@ -70,15 +70,15 @@ final class TestingGateways {
         this.loop = loop;
     }
 
-    InternalClient client(String region, String account) {
+    public InternalClient client(String region, String account) {
         return new Client(region, account);
     }
 
-    void cut(String region) {
+    public void cut(String region) {
         changing(() -> cut.add(region));
     }
 
-    void heal() {
+    public void heal() {
         silent.clear();
         changing(cut::clear);
         listeners.forEach(Runnable::run);

@@ -18,47 +18,47 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Routing of one account inside the test's own thread. */
-final class TestingInternalClient implements InternalClient {
+public final class TestingInternalClient implements InternalClient {
     private record Sub(String pattern, String queue, InternalHandler handler) {}
 
     private record Watch(String subject, InterestWatcher watcher) {}
 
     private final String account;
     /** What went to the system account, each with the end of its subject. */
-    final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
+    public final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
 
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
 
     /** What a handler gets when it pauses the publisher. */
-    Supplier<ReadPause> pauses = () -> ReadPause.NONE;
+    public Supplier<ReadPause> pauses = () -> ReadPause.NONE;
 
     /** The account of whoever publishes; another one stands for an import. */
-    String sender;
+    public String sender;
 
-    PublishRights rights = PublishRights.ALL;
+    public PublishRights rights = PublishRights.ALL;
 
     /** If set, the publisher in place of {@link #sender} and {@link #rights}. */
-    MessageOrigin origin;
+    public MessageOrigin origin;
 
     /** If set, messages with headers are traced. */
-    StreamTrace trace;
+    public StreamTrace trace;
 
     /** A subject that no subscriber may receive, or null. */
-    String withheld;
+    public String withheld;
 
     /** The stream that takes any subject, or null. */
-    StreamSubjects taker;
+    public StreamSubjects taker;
 
     /** The prefix of the account's only export, or null. */
-    final Map<String, String> exported = new HashMap<>();
+    public final Map<String, String> exported = new HashMap<>();
 
     /** Bytes a second, without a burst; -1 for no limit. */
-    long egressRate = -1;
+    public long egressRate = -1;
 
-    long writeBytes;
+    public long writeBytes;
 
-    TestingInternalClient(String account) {
+    public TestingInternalClient(String account) {
         this.account = account;
         this.sender = account;
     }
@@ -176,7 +176,7 @@ final class TestingInternalClient implements InternalClient {
         systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
     }
 
-    int subscriptions() {
+    public int subscriptions() {
         return subs.size();
     }
 }

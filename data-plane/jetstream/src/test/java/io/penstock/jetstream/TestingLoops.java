@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
  * The loops of one node in virtual time: the control loop, then three group loops. Each has a queue of its own, and a seed
  * decides which of them runs next, so that tests meet the interleavings that threads would give.
  */
-final class TestingLoops {
-    static final int GROUP_LOOPS = 3;
+public final class TestingLoops {
+    public static final int GROUP_LOOPS = 3;
 
     private final GroupLoop base;
     private final Random random;
@@ -25,19 +25,19 @@ final class TestingLoops {
     private final List<Loop> ready = new ArrayList<>();
 
     /** Runs requests to the object store. A test replaces it to delay them. */
-    Executor remote;
+    public Executor remote;
 
     /** How long each slice of schema work waits for its thread. */
-    long schemaDelayNanos;
+    public long schemaDelayNanos;
 
     /** Compared with no other clock until {@link #watchClock}. */
-    final NodeClock clock;
+    public final NodeClock clock;
 
     /** How far this node's wall clock is ahead, in nanoseconds. */
-    long skew;
+    public long skew;
 
     /** If set, takes the tasks that other threads hand in, for the test's thread to run. */
-    Executor fromOtherThreads;
+    public Executor fromOtherThreads;
 
     private final Thread owner = Thread.currentThread();
     private boolean clockWatched;
@@ -57,7 +57,7 @@ final class TestingLoops {
     }
 
     /** Gives the loops the time of {@link #clock}, as on a real node. Until then they read the wall clock. */
-    GroupLoop watchClock() {
+    public GroupLoop watchClock() {
         clockWatched = true;
         return loops.getFirst();
     }
@@ -90,7 +90,7 @@ final class TestingLoops {
     }
 
     /** A loop runs nothing for so long, as if one task took that time. The control loop has index 0. */
-    void stall(int index, long nanos) {
+    public void stall(int index, long nanos) {
         Loop loop = loops.get(index);
         loop.stalls++;
         var _ = base.schedule(nanos, () -> {

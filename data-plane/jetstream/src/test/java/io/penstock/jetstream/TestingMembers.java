@@ -48,31 +48,31 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /** Nodes that form a cluster by themselves, with one account, the system account and clients; in virtual time. */
-final class TestingMembers {
-    static final long SECOND = 1_000_000_000L;
-    static final StoreOptions SMALL = new StoreOptions(
+public final class TestingMembers {
+    public static final long SECOND = 1_000_000_000L;
+    public static final StoreOptions SMALL = new StoreOptions(
             4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     /** What each node may carry: bytes in files and in memory, -1 for any; replicated assets, 0 for any. */
-    record NodeLimits(long storage, long memory, int haAssets) {
-        static final NodeLimits AMPLE = new NodeLimits(1 << 30, -1, 0);
+    public record NodeLimits(long storage, long memory, int haAssets) {
+        public static final NodeLimits AMPLE = new NodeLimits(1 << 30, -1, 0);
     }
 
     /** The loops of a node, looked at as one. */
-    record Loops(GroupHosts hosts) {
-        List<HostedGroup> groups() {
+    public record Loops(GroupHosts hosts) {
+        public List<HostedGroup> groups() {
             return hosts.all().stream().flatMap(host -> host.groups().stream()).toList();
         }
 
         /** The streams of account A that are led here. */
-        List<StreamLeader> streams() {
+        public List<StreamLeader> streams() {
             return hosts.withAccount("A").stream()
                     .flatMap(host -> host.account("A").streams().all().stream())
                     .toList();
         }
 
         /** The stream of account A, or null when it is not led here. */
-        StreamLeader stream(String name) {
+        public StreamLeader stream(String name) {
             return streams().stream()
                     .filter(stream -> stream.name().equals(name))
                     .findFirst()
@@ -81,18 +81,18 @@ final class TestingMembers {
     }
 
     /** The region of the nodes that start from now on; empty for none. */
-    String region = "";
+    public String region = "";
 
     /** The real folder in which those nodes gather the archive of a restore. */
-    Path staging = Path.of("unused");
+    public Path staging = Path.of("unused");
 
     /** One node's present life, with a control loop and three group loops. */
-    final class Member {
-        final String name;
-        final Loops host;
-        final ClusterNode cluster;
-        final TestingTraffic traffic = new TestingTraffic();
-        final TestingLoops loops;
+    public final class Member {
+        public final String name;
+        public final Loops host;
+        public final ClusterNode cluster;
+        public final TestingTraffic traffic = new TestingTraffic();
+        public final TestingLoops loops;
         private final RaftEngine raft;
         private final Map<String, Runnable> checkpoints = new TreeMap<>();
 
@@ -252,30 +252,30 @@ final class TestingMembers {
         }
     }
 
-    final TestingCluster nodes;
-    final TestingRouter router = new TestingRouter();
-    final TestingRouter system = new TestingRouter();
-    final InternalClient client = router.client("outside");
+    public final TestingCluster nodes;
+    public final TestingRouter router = new TestingRouter();
+    public final TestingRouter system = new TestingRouter();
+    public final InternalClient client = router.client("outside");
     final StorageMetrics metrics = new StorageMetrics();
 
     /** The object store that all nodes share. */
-    final TestingObjects objects = new TestingObjects();
+    public final TestingObjects objects = new TestingObjects();
 
     /** Nodes that use another object store from their next start. */
-    final Map<String, TestingObjects> misdirected = new TreeMap<>();
+    public final Map<String, TestingObjects> misdirected = new TreeMap<>();
 
-    final Map<String, TestingDisk> disks = new TreeMap<>();
-    final Map<String, Member> members = new TreeMap<>();
-    final Map<String, List<String>> tags = new TreeMap<>();
+    public final Map<String, TestingDisk> disks = new TreeMap<>();
+    public final Map<String, Member> members = new TreeMap<>();
+    public final Map<String, List<String>> tags = new TreeMap<>();
 
     /** Why nodes have refused their stores while running. A real node ends then. */
-    final Map<String, String> refusals = new TreeMap<>();
+    public final Map<String, String> refusals = new TreeMap<>();
 
     /** Heap budgets of nodes, which hold from their next start. */
-    final Map<String, Long> memoryBudgets = new TreeMap<>();
+    public final Map<String, Long> memoryBudgets = new TreeMap<>();
 
     /** Groups that fail to open. */
-    final Set<String> unopenable = new TreeSet<>();
+    public final Set<String> unopenable = new TreeSet<>();
 
     private final int groupsLed;
     private final long replaceNanos;
@@ -288,20 +288,20 @@ final class TestingMembers {
     private boolean clocksWatched;
 
     /** Nodes of which the first {@code founders} start; node {@code nK} lies in zone {@code az:K}. */
-    TestingMembers(long seed, int founders, int all, String uniqueTag) {
+    public TestingMembers(long seed, int founders, int all, String uniqueTag) {
         this(seed, founders, all, uniqueTag, NodeLimits.AMPLE);
     }
 
-    TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits) {
+    public TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits) {
         this(seed, founders, all, uniqueTag, limits, 1);
     }
 
     /** @param groupsLed most default groups that each node is to lead */
-    TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed) {
+    public TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed) {
         this(seed, founders, all, uniqueTag, limits, groupsLed, 900 * SECOND);
     }
 
-    TestingMembers(
+    public TestingMembers(
             long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed, long replaceNanos) {
         this.replaceNanos = replaceNanos;
         this.groupsLed = groupsLed;
@@ -326,14 +326,14 @@ final class TestingMembers {
     }
 
     /** Gives each node the logs that streams with one replica need; they count among its groups then. */
-    TestingMembers withSoloStreams() {
+    public TestingMembers withSoloStreams() {
         solo = true;
         members.values().forEach(Member::openSolo);
         return this;
     }
 
     /** Has the nodes compare their clocks. Without it each reads its wall clock, as release 0.3.0 does. */
-    TestingMembers withWatchedClocks() {
+    public TestingMembers withWatchedClocks() {
         clocksWatched = true;
         members.values().forEach(Member::watchClock);
         return this;
@@ -345,13 +345,13 @@ final class TestingMembers {
 
     // --- faults ---------------------------------------------------------------------------------------------------
 
-    void crash(String name, boolean power) {
+    public void crash(String name, boolean power) {
         nodes.crash(name);
         bury(name, power);
     }
 
     /** Follows up on a node that died. */
-    void bury(String name, boolean power) {
+    public void bury(String name, boolean power) {
         if (members.remove(name) != null) {
             router.drop(name);
             system.drop(name);
@@ -361,13 +361,13 @@ final class TestingMembers {
     }
 
     /** Everything a node that is down had is gone. */
-    void wipe(String name) {
+    public void wipe(String name) {
         nodes.wipe(name);
         disks.put(name, new TestingDisk());
     }
 
     /** Has a node that is down adopt its store at its next start. */
-    void adopt(String name) {
+    public void adopt(String name) {
         TestingDisk disk = disks.get(name);
         String setting = StoreIdentity.open(disk, Path.of("/"), name, "C", "", Set.of(), nodes.random())
                 .adoptSetting();
@@ -375,7 +375,7 @@ final class TestingMembers {
     }
 
     /** Gives a node that is down an empty store; returns what puts the present one back. */
-    Runnable takeStore(String name) {
+    public Runnable takeStore(String name) {
         TestingDisk disk = disks.get(name);
         Runnable logs = nodes.takeLogs(name);
         wipe(name);
@@ -385,32 +385,32 @@ final class TestingMembers {
         };
     }
 
-    void restart(String name) {
+    public void restart(String name) {
         nodes.restart(name);
         begin(name);
     }
 
     /** Makes a group's streams durable on a node and lets its log go. */
-    void checkpoint(String name, String group) {
+    public void checkpoint(String name, String group) {
         members.get(name).checkpoints.get(group).run();
         nodes.run(SECOND);
     }
 
     /** Lets time pass, with a checkpoint of each group on each node each second. */
-    void runWithCheckpoints(int seconds) {
+    public void runWithCheckpoints(int seconds) {
         for (int i = 0; i < seconds; i++) {
             members.values().forEach(member -> member.checkpoints.values().forEach(Runnable::run));
             nodes.run(SECOND);
         }
     }
 
-    void isolate(String name) {
+    public void isolate(String name) {
         nodes.isolate(name);
         router.isolate(name);
         system.isolate(name);
     }
 
-    void heal() {
+    public void heal() {
         nodes.heal();
         router.heal();
         system.heal();
@@ -418,19 +418,19 @@ final class TestingMembers {
 
     // --- state ----------------------------------------------------------------------------------------------------
 
-    Member metaLeader() {
+    public Member metaLeader() {
         String name = nodes.leader("_meta_");
         Member member = name == null ? null : members.get(name);
         return member != null && member.cluster.reports().leadsMeta() ? member : null;
     }
 
     /** Waits until the metadata is led and there are this many groups with leaders. */
-    void awaitGroups(int groups) {
+    public void awaitGroups(int groups) {
         nodes.runUntil(() -> metaLeader() != null && led().size() >= groups, 120 * SECOND);
     }
 
     /** The groups led by anybody. */
-    Set<String> led() {
+    public Set<String> led() {
         Set<String> led = new TreeSet<>();
         members.values()
                 .forEach(m -> m.host.groups().stream()
@@ -441,7 +441,7 @@ final class TestingMembers {
 
     // --- clients --------------------------------------------------------------------------------------------------
 
-    Message request(TestingRouter of, long nanos, String subject, String payload, String... headers) {
+    public Message request(TestingRouter of, long nanos, String subject, String payload, String... headers) {
         String inbox = "_INBOX." + ++inboxes;
         List<Message> answers = new ArrayList<>();
         InternalClient asking = of.client("outside");
@@ -456,15 +456,15 @@ final class TestingMembers {
     }
 
     /** An answer of the API, or null when none comes within 5 s. */
-    JsonNode api(String subject, String body) {
+    public JsonNode api(String subject, String body) {
         return TestingSimNode.json(request(router, 5 * SECOND, "$JS.API." + subject, body));
     }
 
-    JsonNode system(String subject, String body) {
+    public JsonNode system(String subject, String body) {
         return TestingSimNode.json(request(system, 5 * SECOND, "$JS.API." + subject, body));
     }
 
-    JsonNode create(String name, int replicas, String more) {
+    public JsonNode create(String name, int replicas, String more) {
         return api(
                 "STREAM.CREATE." + name,
                 "{\"name\":\"" + name + "\",\"subjects\":[\"" + name + ".>\"],\"num_replicas\":" + replicas
@@ -472,13 +472,13 @@ final class TestingMembers {
     }
 
     /** Publishes once; null when there is no acknowledgement. */
-    JsonNode publish(String subject, String payload, String id) {
+    public JsonNode publish(String subject, String payload, String id) {
         Message ack = request(router, SECOND, subject, payload, "Nats-Msg-Id", id);
         return ack == null || !ack.isVerdict() ? null : TestingSimNode.json(ack);
     }
 
     /** Publishes 60 bytes until there is an answer; its error, 0 when they were stored. */
-    int store(String subject) {
+    public int store(String subject) {
         String id = "id" + ids++;
         for (int i = 0; i < 20; i++) {
             JsonNode ack = publish(subject, "x".repeat(60), id);
@@ -490,7 +490,7 @@ final class TestingMembers {
     }
 
     /** Publishes until that is refused, which must be with this error; how many messages were stored. */
-    int fill(String subject, int refusal) {
+    public int fill(String subject, int refusal) {
         int stored = 0;
         for (int error = store(subject); error != refusal; error = store(subject)) {
             assertThat(error).isZero();
@@ -500,7 +500,7 @@ final class TestingMembers {
     }
 
     /** Asks for a stream's info until a leader answers. */
-    JsonNode info(String stream) {
+    public JsonNode info(String stream) {
         for (int i = 0; i < 20; i++) {
             JsonNode info = api("STREAM.INFO." + stream, "");
             if (info != null && !info.at("/cluster/leader").asText().isEmpty()) {
@@ -511,16 +511,16 @@ final class TestingMembers {
     }
 
     /** The name of the node that leads the stream, by its info. */
-    String leader(String stream) {
+    public String leader(String stream) {
         return info(stream).at("/cluster/leader").asText();
     }
 
-    JsonNode createConsumer(String stream, String name, String more) {
+    public JsonNode createConsumer(String stream, String name, String more) {
         return api("CONSUMER.CREATE." + stream + "." + name, consumer(stream, name, more));
     }
 
     /** Asks for all these consumers in the same moment; the answers that come within a second. */
-    List<JsonNode> createConsumersAtOnce(String stream, String... names) {
+    public List<JsonNode> createConsumersAtOnce(String stream, String... names) {
         String inbox = "_INBOX." + ++inboxes;
         List<JsonNode> answers = new ArrayList<>();
         InternalClient asking = router.client("outside");
@@ -540,12 +540,12 @@ final class TestingMembers {
     }
 
     /** Gives the account these limits on the nodes that run. */
-    void limit(JetStreamLimits account) {
+    public void limit(JetStreamLimits account) {
         members.values().forEach(m -> m.host.hosts().enable("A", router.client(m.name), account));
         nodes.run(SECOND / 1000);
     }
 
-    JsonNode update(String name, int replicas, String subject, String more) {
+    public JsonNode update(String name, int replicas, String subject, String more) {
         return api(
                 "STREAM.UPDATE." + name,
                 "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"num_replicas\":%d%s}"
@@ -553,7 +553,7 @@ final class TestingMembers {
     }
 
     /** What each replica has, for the message of a failure. */
-    String describe() {
+    public String describe() {
         StringBuilder out = new StringBuilder();
         members.values()
                 .forEach(m -> m.host.groups().forEach(engine -> {

@@ -10,7 +10,7 @@ import io.penstock.broker.internal.StreamTrace;
 import java.util.function.Supplier;
 
 /** A message on its way to a handler, from a client of an account. */
-record TestingMessage(
+public record TestingMessage(
         String subject,
         String reply,
         byte[] headers,
@@ -24,13 +24,13 @@ record TestingMessage(
         StreamTrace trace)
         implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
-    static final String MANAGEMENT_INBOX = "_INBOX.management";
+    public static final String MANAGEMENT_INBOX = "_INBOX.management";
 
-    TestingMessage(String subject, String reply, byte[] headers, byte[] payload) {
+    public TestingMessage(String subject, String reply, byte[] headers, byte[] payload) {
         this(subject, reply, headers, payload, () -> ReadPause.NONE, "A", PublishRights.ALL);
     }
 
-    TestingMessage(
+    public TestingMessage(
             String subject,
             String reply,
             byte[] headers,
@@ -41,7 +41,7 @@ record TestingMessage(
         this(subject, reply, headers, payload, pauses, account, rights, null, MoveMark.NONE, null, null);
     }
 
-    TestingMessage with(StreamLeaders.Admitted by) {
+    public TestingMessage with(StreamLeaders.Admitted by) {
         return new TestingMessage(
                 subject, reply, headers, payload, pauses, account, rights, by, moveMark, sender, trace);
     }

@@ -8,17 +8,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** Carries the questions that {@link TestingSimCluster} ask each other. */
-final class TestingQuestions {
+public final class TestingQuestions {
     private final TestingSimCluster nodes;
 
     /** Changes each question on its way. */
-    UnaryOperator<byte[]> rewrite = UnaryOperator.identity();
+    public UnaryOperator<byte[]> rewrite = UnaryOperator.identity();
 
     TestingQuestions(TestingSimCluster nodes) {
         this.nodes = nodes;
     }
 
-    CompletionStage<byte[]> ask(String from, String node, byte[] request) {
+    public CompletionStage<byte[]> ask(String from, String node, byte[] request) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         var _ = nodes.cluster
                 .loop(from)

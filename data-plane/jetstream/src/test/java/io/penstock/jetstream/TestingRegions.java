@@ -33,69 +33,69 @@ import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
 /** Regions of one node each, with the accounts A and B, in virtual time. Bodies are JSON with apostrophes for quotes. */
-final class TestingRegions {
-    static final long SECOND = 1_000_000_000L;
+public final class TestingRegions {
+    public static final long SECOND = 1_000_000_000L;
 
-    final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
-    final TestingGateways gateways = new TestingGateways(loop);
+    public final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
+    public final TestingGateways gateways = new TestingGateways(loop);
     private final List<String> names;
     private final List<Region> regions = new ArrayList<>();
     private JetStreamLimits limits = TestingSimNode.UNLIMITED;
     private int inboxes;
     private int starts;
 
-    TestingRegions(String... names) {
+    public TestingRegions(String... names) {
         this.names = new ArrayList<>(List.of(names));
         this.names.forEach(name -> regions.add(new Region(name)));
         regions.forEach(Region::start);
         run(SECOND);
     }
 
-    Region get(int index) {
+    public Region get(int index) {
         return regions.get(index);
     }
 
-    void run(long nanos) {
+    public void run(long nanos) {
         loop.advance(nanos);
         loop.runAll();
     }
 
     /** Gives account A these limits everywhere. */
-    void limit(JetStreamLimits next) {
+    public void limit(JetStreamLimits next) {
         limits = next;
         regions.forEach(region -> region.hosts.enable("A", region.a.client, next));
         run(SECOND);
     }
 
-    void cut(Region region) {
+    public void cut(Region region) {
         gateways.cut(region.name);
         run(SECOND / 2);
     }
 
     /** Removes a region from the others' gateway settings. */
-    void removeGateway(Region region) {
+    public void removeGateway(Region region) {
         names.remove(region.name);
     }
 
-    void heal() {
+    public void heal() {
         gateways.heal();
         run(2 * SECOND);
     }
 
     /** All that a node has stored. It writes no checkpoints, so the log has its streams. */
-    record Disks(TestingLog log, TestingDisk files) {}
+    public record Disks(TestingLog log, TestingDisk files) {}
 
     /** One region's node. B is loaded there only when another region asks for it, or a client of it connects. */
-    final class Region implements RegionView {
-        final String name;
-        final Client a;
-        GroupHosts hosts;
-        final List<String> lostPulls = new ArrayList<>();
-        boolean listening = true;
-        DiskSpace room = DiskSpace.ENOUGH;
+    public final class Region implements RegionView {
+        public final String name;
+        public final Client a;
+        public GroupHosts hosts;
+        public final List<String> lostPulls = new ArrayList<>();
+        public boolean listening = true;
+        public DiskSpace room = DiskSpace.ENOUGH;
         private TestingDisk disk = new TestingDisk();
-        final TestingLoops loops = new TestingLoops(loop, 1);
-        TestingLog log = new TestingLog(loops.all().get(1));
+        public final TestingLoops loops = new TestingLoops(loop, 1);
+        public TestingLog log = new TestingLog(loops.all().get(1));
         private final TestingStoreFactory stores = new TestingStoreFactory();
         private HostedGroup group;
         private RegionNode node;
@@ -105,12 +105,12 @@ final class TestingRegions {
             this.a = new Client(gateways.client(name, "A"));
         }
 
-        void start() {
+        public void start() {
             start(0);
         }
 
         /** @param replayNanos how much later than its gateways the node has its streams */
-        void start(long replayNanos) {
+        public void start(long replayNanos) {
             JetStreamOptions options = JetStreamOptions.builder(Path.of("/js"), name + "1")
                     .region(name)
                     .meteringAccount("M")
@@ -143,18 +143,18 @@ final class TestingRegions {
         }
 
         /** Stops the node without the files that a shutdown writes. */
-        void kill() {
+        public void kill() {
             TestingDisk left = disk.processDeath();
             stop();
             disk = left;
         }
 
-        void restart() {
+        public void restart() {
             stop();
             start();
         }
 
-        void stop() {
+        public void stop() {
             node.stop();
             ((GroupApplier) group.context()).roleChanged(ReplicatedLog.Role.STOPPED, "", 0);
             hosts.control().stop();
@@ -162,21 +162,21 @@ final class TestingRegions {
             log.restart();
         }
 
-        Disks copyDisks() {
+        public Disks copyDisks() {
             return new Disks(log.copy(), disk.processDeath());
         }
 
-        Disks emptyDisks() {
+        public Disks emptyDisks() {
             return new Disks(new TestingLog(loops.all().get(1)), new TestingDisk());
         }
 
         /** Call it while the node is stopped. */
-        void replaceDisks(Disks disks) {
+        public void replaceDisks(Disks disks) {
             log = disks.log.copy();
             disk = disks.files.processDeath();
         }
 
-        Client connect(String account) {
+        public Client connect(String account) {
             hosts.enable(account, gateways.client(name, account), TestingSimNode.UNLIMITED);
             return new Client(gateways.client(name, account));
         }
@@ -212,21 +212,21 @@ final class TestingRegions {
     }
 
     /** A client of one account in one region. */
-    final class Client {
-        final InternalClient client;
+    public final class Client {
+        public final InternalClient client;
 
-        Client(InternalClient client) {
+        public Client(InternalClient client) {
             this.client = client;
         }
 
-        List<Message> subscribe(String subject) {
+        public List<Message> subscribe(String subject) {
             List<Message> messages = new ArrayList<>();
             client.subscribe(subject, message -> messages.add(Message.of(message)));
             return messages;
         }
 
         /** Sends a request without waiting; the list gets all replies. */
-        List<Message> send(String subject, String body, String... headers) {
+        public List<Message> send(String subject, String body, String... headers) {
             String inbox = "_INBOX." + ++inboxes;
             List<Message> replies = subscribe(inbox);
             client.publish(
@@ -238,7 +238,7 @@ final class TestingRegions {
         }
 
         /** The only reply, or null when none comes within 5 s. */
-        Message request(String subject, String body, String... headers) {
+        public Message request(String subject, String body, String... headers) {
             loop.runAll();
             List<Message> replies = send(subject, body, headers);
             for (int waited = 0; waited < 500 && replies.isEmpty(); waited++) {
@@ -249,23 +249,23 @@ final class TestingRegions {
             return replies.isEmpty() ? null : replies.getFirst();
         }
 
-        JsonNode json(String subject, String body, String... headers) {
+        public JsonNode json(String subject, String body, String... headers) {
             Message reply = request(subject, body, headers);
             assertThat(reply).as("a reply to " + subject).isNotNull();
             return TestingSimNode.json(reply);
         }
 
-        JsonNode api(String subject, String body) {
+        public JsonNode api(String subject, String body) {
             return json("$JS.API." + subject, body);
         }
 
         /** Asks one region by its prefix. */
-        JsonNode api(String region, String subject, String body) {
+        public JsonNode api(String region, String subject, String body) {
             return json("$JS.region-" + region + ".API." + subject, body);
         }
 
         /** Asks as the control plane does. */
-        JsonNode manage(String subject, String body) {
+        public JsonNode manage(String subject, String body) {
             loop.runAll();
             List<Message> replies = subscribe(TestingMessage.MANAGEMENT_INBOX);
             client.publish(
@@ -281,47 +281,47 @@ final class TestingRegions {
             return TestingSimNode.json(replies.getFirst());
         }
 
-        JsonNode ok(String subject, String body) {
+        public JsonNode ok(String subject, String body) {
             JsonNode answer = api(subject, body);
             assertThat(answer.has("error")).as("%s: %s", subject, answer).isFalse();
             return answer;
         }
 
-        JsonNode create(String stream, String more) {
+        public JsonNode create(String stream, String more) {
             return api("STREAM.CREATE." + stream, config(stream, more));
         }
 
-        JsonNode stream(String stream, String more) {
+        public JsonNode stream(String stream, String more) {
             return ok("STREAM.CREATE." + stream, config(stream, more));
         }
 
-        JsonNode consumer(String stream, String name, String more) {
+        public JsonNode consumer(String stream, String name, String more) {
             return ok(
                     "CONSUMER.CREATE." + stream + "." + name,
                     "{'stream_name':'%s','config':{'durable_name':'%s','ack_policy':'explicit'%s}}"
                             .formatted(stream, name, more.isEmpty() ? "" : "," + more));
         }
 
-        JsonNode info(String stream) {
+        public JsonNode info(String stream) {
             return ok("STREAM.INFO." + stream, "");
         }
 
-        long messages(String stream) {
+        public long messages(String stream) {
             return info(stream).at("/state/messages").asLong();
         }
     }
 
-    static String config(String stream, String more) {
+    public static String config(String stream, String more) {
         return "{'name':'" + stream + "'" + (more.isEmpty() ? "" : "," + more) + "}";
     }
 
-    static List<String> texts(JsonNode array) {
+    public static List<String> texts(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false)
                 .map(JsonNode::asText)
                 .toList();
     }
 
-    static String description(JsonNode answer) {
+    public static String description(JsonNode answer) {
         return answer.at("/error/description").asText();
     }
 }

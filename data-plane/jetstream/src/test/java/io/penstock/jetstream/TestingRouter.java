@@ -12,50 +12,50 @@ import java.util.List;
 import java.util.Set;
 
 /** Routing of one account between nodes and clients, in the test's own thread; nodes can vanish or be cut off. */
-final class TestingRouter {
+public final class TestingRouter {
     private record Sub(String node, String pattern, String queue, InternalClient.InternalHandler handler) {}
 
     private record Watch(String node, String subject, InternalClient.InterestWatcher watcher) {}
 
     /** What went to the system account, each with the end of its subject. */
-    final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
+    public final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
 
     /** Sees each message in the turn that sends it, and may lose it. */
-    interface Link {
+    public interface Link {
         boolean carries(String node, String subject, byte[] payload);
     }
 
-    Link link = (_, _, _) -> true;
+    public Link link = (_, _, _) -> true;
 
     /** The description of the account's only export, or null. */
-    String export;
+    public String export;
 
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
 
     /** A client at a node; the name of no node stands for clients outside. */
-    InternalClient client(String node) {
+    public InternalClient client(String node) {
         return new Client(node);
     }
 
     /** The node died: its subscriptions go with it. */
-    void drop(String node) {
+    public void drop(String node) {
         changing(() -> {
             subs.removeIf(sub -> sub.node.equals(node));
             watches.removeIf(watch -> watch.node.equals(node));
         });
     }
 
-    void isolate(String node) {
+    public void isolate(String node) {
         changing(() -> cutOff.add(node));
     }
 
-    void heal() {
+    public void heal() {
         changing(cutOff::clear);
     }
 
-    boolean isCutOff(String node) {
+    public boolean isCutOff(String node) {
         return cutOff.contains(node);
     }
 
@@ -82,12 +82,12 @@ final class TestingRouter {
     }
 
     /** Whether somebody on this very node listens to a subject. */
-    boolean subscribes(String node, String subject) {
+    public boolean subscribes(String node, String subject) {
         return subs.stream().anyMatch(s -> s.node.equals(node) && Subjects.matches(s.pattern, subject));
     }
 
     /** Gives a message to the subscribers on one node, and returns whether there was any. */
-    boolean deliverAt(String node, TestingMessage message) {
+    public boolean deliverAt(String node, TestingMessage message) {
         List<Sub> takers = subs.stream()
                 .filter(s -> s.node.equals(node) && Subjects.matches(s.pattern, message.subject()))
                 .toList();

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 
 /** Bodies of {@code STREAM.SCHEMAS.SET}. */
-final class TestingSchemas {
+public final class TestingSchemas {
     private TestingSchemas() {}
 
     /** Rejects all but integers on {@code s.>}. */
-    static String integers(long generation) {
+    public static String integers(long generation) {
         return request(generation, "s.>", Binding.Mode.REJECT, "{'type':'integer'}");
     }
 
     /** Binds one JSON schema, with the name {@code n}, the id 7 and the generation as its version. */
-    static String request(long generation, String filter, Binding.Mode mode, String schema) {
+    public static String request(long generation, String filter, Binding.Mode mode, String schema) {
         Bundle bundle = new Bundle(
                 List.of(new Binding(filter, "n", Binding.LATEST, null, Binding.Framing.PLAIN, mode)),
                 List.of(new Version("n", (int) generation, 7)),

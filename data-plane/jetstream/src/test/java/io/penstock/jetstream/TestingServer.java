@@ -17,24 +17,24 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A whole JetStream on its own threads, outside a cluster, with one account, on a disk that the test controls. */
-final class TestingServer implements AutoCloseable {
-    static final Path STORE = Path.of("/js");
+public final class TestingServer implements AutoCloseable {
+    public static final Path STORE = Path.of("/js");
 
-    final JetStream jetStream;
-    AccountListener accounts;
-    final InternalClient client = locked(new TestingInternalClient("A"));
+    public final JetStream jetStream;
+    public AccountListener accounts;
+    public final InternalClient client = locked(new TestingInternalClient("A"));
     private final InternalClient system = locked(new TestingInternalClient("$SYS"));
     private int inboxes;
 
-    TestingServer(Disk disk) {
+    public TestingServer(Disk disk) {
         this(disk, TestingLoops.GROUP_LOOPS);
     }
 
-    TestingServer(Disk disk, int loops) {
+    public TestingServer(Disk disk, int loops) {
         this(JetStreamOptions.builder(STORE, "n1").disk(disk).loops(loops).build());
     }
 
-    TestingServer(JetStreamOptions options) {
+    public TestingServer(JetStreamOptions options) {
         jetStream = JetStream.start(options, listener -> {
             accounts = listener;
             listener.accountEnabled("A", client, TestingSimNode.UNLIMITED);
@@ -56,7 +56,7 @@ final class TestingServer implements AutoCloseable {
     }
 
     /** Sends a request; its replies arrive in the queue. */
-    BlockingQueue<Message> send(String subject, String payload, String... headers) {
+    public BlockingQueue<Message> send(String subject, String payload, String... headers) {
         return send(client, subject, payload, headers);
     }
 
@@ -68,7 +68,7 @@ final class TestingServer implements AutoCloseable {
         return replies;
     }
 
-    static Message next(BlockingQueue<Message> replies) throws InterruptedException {
+    public static Message next(BlockingQueue<Message> replies) throws InterruptedException {
         Message message = replies.poll(60, TimeUnit.SECONDS);
         if (message == null) {
             throw new AssertionError("no reply");
@@ -76,27 +76,27 @@ final class TestingServer implements AutoCloseable {
         return message;
     }
 
-    JsonNode request(String subject, String payload) throws InterruptedException {
+    public JsonNode request(String subject, String payload) throws InterruptedException {
         return TestingSimNode.json(next(send(subject, payload)));
     }
 
     /** Purges an account as a client of the system account does. */
-    JsonNode purgeAccount(String account) throws InterruptedException {
+    public JsonNode purgeAccount(String account) throws InterruptedException {
         return TestingSimNode.json(next(sendAsSystem("ACCOUNT.PURGE." + account, "")));
     }
 
     /** Sends a request of the API as the system account. */
-    BlockingQueue<Message> sendAsSystem(String subject, String body) {
+    public BlockingQueue<Message> sendAsSystem(String subject, String body) {
         return send(system, "$JS.API." + subject, body);
     }
 
     /** Takes a round of checkpoints; answers whether all is durable. */
-    boolean checkpoint() throws Exception {
+    public boolean checkpoint() throws Exception {
         return jetStream.checkpoint().get(60, TimeUnit.SECONDS);
     }
 
     /** Repeats a question until it holds; each one waits for the loop. */
-    static void await(Callable<Boolean> condition) throws Exception {
+    public static void await(Callable<Boolean> condition) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.call()) {
             if (System.nanoTime() - end > 0) {

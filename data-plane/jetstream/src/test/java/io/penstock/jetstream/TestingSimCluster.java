@@ -50,25 +50,25 @@ import java.util.function.BiConsumer;
  * Three nodes of three loops, with two replicated groups and two solo logs for each, one account and clients, in one thread and
  * virtual time, from a seed.
  */
-final class TestingSimCluster {
-    static final String GROUP = "S-R3F-1";
-    static final String OTHER = "S-R3F-2";
-    static final long SECOND = 1_000_000_000L;
+public final class TestingSimCluster {
+    public static final String GROUP = "S-R3F-1";
+    public static final String OTHER = "S-R3F-2";
+    public static final long SECOND = 1_000_000_000L;
 
     /** One node's present life. */
-    final class Node {
-        final String name;
-        final TestingLoops loops;
-        final GroupHosts hosts;
+    public final class Node {
+        public final String name;
+        public final TestingLoops loops;
+        public final GroupHosts hosts;
 
         /** Of the first group. */
-        final GroupHost host;
+        public final GroupHost host;
 
         /** Of the first group, as the log. */
-        final HostedGroup engine;
+        public final HostedGroup engine;
 
-        final RaftGroup log;
-        final List<Part> groups = new ArrayList<>();
+        public final RaftGroup log;
+        public final List<Part> groups = new ArrayList<>();
 
         /** One for each group loop. */
         final List<TestingView> views = new ArrayList<>();
@@ -101,13 +101,13 @@ final class TestingSimCluster {
         }
 
         /** The stream of this name, or null when it is not led here. */
-        StreamLeader stream(String stream) {
+        public StreamLeader stream(String stream) {
             StreamDirectory.Entry entry = hosts.accounts().get("A").directory().get(stream);
             return entry == null ? null : hosts.byIndex(entry.loop()).account("A").stream(stream);
         }
 
         /** Makes what changed durable and lets the logs go. */
-        void checkpoint() {
+        public void checkpoint() {
             groups.forEach(group -> group.checkpoint(() -> {}));
         }
 
@@ -117,11 +117,11 @@ final class TestingSimCluster {
     }
 
     /** One group at one node. */
-    final class Part {
-        final HostedGroup engine;
-        final RaftGroup log;
-        final StoreDirectory stores;
-        final Set<Checkpointed> parts = new LinkedHashSet<>();
+    public final class Part {
+        public final HostedGroup engine;
+        public final RaftGroup log;
+        public final StoreDirectory stores;
+        public final Set<Checkpointed> parts = new LinkedHashSet<>();
 
         Part(Node node, int loop, String group, String logName, List<String> voters) {
             GroupHost host = node.hosts.all().get(loop);
@@ -257,38 +257,38 @@ final class TestingSimCluster {
         }
     }
 
-    final TestingCluster cluster;
-    final TestingRouter router = new TestingRouter();
+    public final TestingCluster cluster;
+    public final TestingRouter router = new TestingRouter();
     final InternalClient client = router.client("outside");
     final StorageMetrics metrics = new StorageMetrics();
 
     /** The object store that all nodes share. */
-    final TestingObjects objects = new TestingObjects();
+    public final TestingObjects objects = new TestingObjects();
 
     /** Nodes that use another object store from their next start. */
-    final Map<String, TestingObjects> misdirected = new TreeMap<>();
+    public final Map<String, TestingObjects> misdirected = new TreeMap<>();
 
-    final Map<String, TestingDisk> disks = new TreeMap<>();
-    final Map<String, Node> nodes = new TreeMap<>();
-    final TestingAssignments assignments = new TestingAssignments();
+    public final Map<String, TestingDisk> disks = new TreeMap<>();
+    public final Map<String, Node> nodes = new TreeMap<>();
+    public final TestingAssignments assignments = new TestingAssignments();
 
     /** How much later than others a node hears of assignments, nanoseconds. */
-    final Map<String, Long> lateness = new TreeMap<>();
+    public final Map<String, Long> lateness = new TreeMap<>();
 
     /** What streams take once they have moved; null for what they took before. */
-    List<String> subjectsOnceMoved;
+    public List<String> subjectsOnceMoved;
 
     private int inboxes;
 
-    final TestingQuestions questions = new TestingQuestions(this);
+    public final TestingQuestions questions = new TestingQuestions(this);
 
     private final String region;
 
-    TestingSimCluster(long seed) {
+    public TestingSimCluster(long seed) {
         this(seed, "");
     }
 
-    TestingSimCluster(long seed, String region) {
+    public TestingSimCluster(long seed, String region) {
         this.region = region;
         cluster = new TestingCluster(seed, "n1", "n2", "n3");
         cluster.nodes().forEach(name -> disks.put(name, new TestingDisk()));
@@ -303,13 +303,13 @@ final class TestingSimCluster {
     // --- faults ---------------------------------------------------------------------------------------------------
 
     /** The process of a node dies; the power with it when so wanted. */
-    void crash(String name, boolean power) {
+    public void crash(String name, boolean power) {
         cluster.crash(name);
         died(name, power);
     }
 
     /** Follows up on a node that the cluster let die. */
-    void died(String name, boolean power) {
+    public void died(String name, boolean power) {
         if (nodes.remove(name) != null) {
             router.drop(name);
             TestingDisk disk = disks.get(name);
@@ -317,23 +317,23 @@ final class TestingSimCluster {
         }
     }
 
-    void restart(String name) {
+    public void restart(String name) {
         cluster.restart(name);
         begin(name);
     }
 
-    void isolate(String name) {
+    public void isolate(String name) {
         cluster.isolate(name);
         router.isolate(name);
     }
 
-    void heal() {
+    public void heal() {
         cluster.heal();
         router.heal();
     }
 
     /** Moves leadership to a node; waits until it leads. */
-    void moveLeader(String name) {
+    public void moveLeader(String name) {
         cluster.runUntil(() -> cluster.moveLeader(GROUP, name), 20 * SECOND);
         cluster.runUntil(() -> nodes.get(name).engine.leading(), 20 * SECOND);
     }
@@ -341,25 +341,25 @@ final class TestingSimCluster {
     // --- state ----------------------------------------------------------------------------------------------------
 
     /** Lets time pass, with a checkpoint on each node each second. */
-    void runWithCheckpoints(int seconds) {
+    public void runWithCheckpoints(int seconds) {
         for (int i = 0; i < seconds; i++) {
             nodes.values().forEach(Node::checkpoint);
             cluster.run(SECOND);
         }
     }
 
-    Node leader() {
+    public Node leader() {
         String name = cluster.leader(GROUP);
         return name == null ? null : nodes.get(name);
     }
 
-    Node awaitLeader() {
+    public Node awaitLeader() {
         cluster.runUntil(() -> leader() != null && leader().engine.leading(), 30 * SECOND);
         return leader();
     }
 
     /** A node that does not lead now. */
-    String follower() {
+    public String follower() {
         String leader = awaitLeader().name;
         return nodes.keySet().stream()
                 .filter(n -> !n.equals(leader))
@@ -368,13 +368,13 @@ final class TestingSimCluster {
     }
 
     /** Moves leadership of the second group to a node; waits until it leads. */
-    void moveOther(String name) {
+    public void moveOther(String name) {
         cluster.runUntil(() -> cluster.moveLeader(OTHER, name), 20 * SECOND);
         cluster.runUntil(() -> nodes.get(name).groups.get(1).engine.leading(), 20 * SECOND);
     }
 
     /** Waits until nothing is on its way and all replicas have applied the same. */
-    void settle() {
+    public void settle() {
         awaitLeader();
         cluster.runUntil(
                 () -> {
@@ -388,7 +388,7 @@ final class TestingSimCluster {
                 120 * SECOND);
     }
 
-    void assertEqualReplicas() {
+    public void assertEqualReplicas() {
         settle();
         Set<Long> hashes = new HashSet<>();
         nodes.values().forEach(node -> hashes.add(node.engine.streams().stateHash()));
@@ -402,7 +402,7 @@ final class TestingSimCluster {
     }
 
     /** The stream at work, wherever it is led; null when it is led nowhere. */
-    StreamLeader stream(String name) {
+    public StreamLeader stream(String name) {
         for (Node node : nodes.values()) {
             StreamLeader stream = node.stream(name);
             if (stream != null && !router.isCutOff(node.name)) {
@@ -412,7 +412,7 @@ final class TestingSimCluster {
         return null;
     }
 
-    void create(String name, String more) {
+    public void create(String name, String more) {
         try {
             StreamConfig config = JetStreamJson.read(
                     ("{\"name\":\"" + name + "\",\"num_replicas\":3" + (more.isEmpty() ? "" : "," + more) + "}")
@@ -430,17 +430,17 @@ final class TestingSimCluster {
     }
 
     /** Sends a stream to another group. */
-    void move(String name, String target) {
+    public void move(String name, String target) {
         StreamAssignment present = assignments.streams.get(name);
         assign(name, present.config(), present.group(), target);
     }
 
     /** The group a stream lies in. */
-    String group(String name) {
+    public String group(String name) {
         return assignments.streams.get(name).group();
     }
 
-    String describe() {
+    public String describe() {
         return assignments.describe(nodes.values());
     }
 
@@ -451,11 +451,11 @@ final class TestingSimCluster {
                 .allMatch(view -> view.appliedIndex() == assignments.index);
     }
 
-    boolean moving(String name) {
+    public boolean moving(String name) {
         return !assignments.streams.get(name).target().isEmpty();
     }
 
-    void assign(String name, StreamConfig config, String group, String target) {
+    public void assign(String name, StreamConfig config, String group, String target) {
         StreamAssignment before = assignments.streams.get(name);
         long index = ++assignments.index;
         StreamAssignment next = new StreamAssignment(
@@ -476,7 +476,7 @@ final class TestingSimCluster {
                 }));
     }
 
-    void delete(String name) {
+    public void delete(String name) {
         StreamAssignment gone = assignments.streams.remove(name);
         long index = ++assignments.index;
         nodes.values().stream()
@@ -489,36 +489,36 @@ final class TestingSimCluster {
 
     // --- clients --------------------------------------------------------------------------------------------------
 
-    final class Inbox {
-        final String subject;
-        final List<Message> messages = new ArrayList<>();
+    public final class Inbox {
+        public final String subject;
+        public final List<Message> messages = new ArrayList<>();
         private final InternalClient.InternalSubscription subscription;
 
-        Inbox(String subject) {
+        public Inbox(String subject) {
             this.subject = subject;
             subscription = client.subscribe(subject, m -> messages.add(Message.of(m)));
         }
 
-        void close() {
+        public void close() {
             subscription.close();
         }
 
-        Message await(long nanos) {
+        public Message await(long nanos) {
             cluster.runUntil(() -> !messages.isEmpty(), nanos);
             return messages.removeFirst();
         }
     }
 
-    Inbox inbox() {
+    public Inbox inbox() {
         return new Inbox("_INBOX." + ++inboxes);
     }
 
-    void send(String subject, String reply, String payload, String... headers) {
+    public void send(String subject, String reply, String payload, String... headers) {
         client.publish(subject, reply, TestingSimNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sends and answers the first reply, or null when none comes in time. */
-    Message request(long nanos, String subject, String payload, String... headers) {
+    public Message request(long nanos, String subject, String payload, String... headers) {
         Inbox box = inbox();
         send(subject, box.subject, payload, headers);
         long end = cluster.now() + nanos;
@@ -530,7 +530,7 @@ final class TestingSimCluster {
     }
 
     /** As {@link #request}, by a client of this node; the answer is null too when nobody listens. */
-    Message requestAt(String node, long nanos, String subject, String payload, String... headers) {
+    public Message requestAt(String node, long nanos, String subject, String payload, String... headers) {
         InternalClient local = router.client(node);
         String inbox = "_INBOX." + ++inboxes;
         List<Message> answers = new ArrayList<>();
@@ -545,12 +545,12 @@ final class TestingSimCluster {
         return answers.isEmpty() ? null : answers.getFirst();
     }
 
-    JsonNode api(String subject, String body) {
+    public JsonNode api(String subject, String body) {
         return TestingSimNode.json(request(5 * SECOND, "$JS.API." + subject, body));
     }
 
     /** Publishes until it is acknowledged; with the same message id each time. */
-    JsonNode publish(String subject, String payload, String id) {
+    public JsonNode publish(String subject, String payload, String id) {
         for (int i = 0; i < 100; i++) {
             Message ack = request(SECOND, subject, payload, "Nats-Msg-Id", id);
             if (ack != null && ack.isVerdict()) {
@@ -560,7 +560,7 @@ final class TestingSimCluster {
         throw new AssertionError("never acknowledged: " + payload + "; seed " + cluster.seed());
     }
 
-    JsonNode createConsumer(String stream, String name, String more) {
+    public JsonNode createConsumer(String stream, String name, String more) {
         for (int i = 0; i < 20; i++) {
             JsonNode made = api(
                     "CONSUMER.CREATE." + stream + "." + name,
@@ -573,7 +573,7 @@ final class TestingSimCluster {
         throw new AssertionError("no consumer; seed " + cluster.seed());
     }
 
-    Inbox pull(String stream, String consumer, String body) {
+    public Inbox pull(String stream, String consumer, String body) {
         Inbox box = inbox();
         send("$JS.API.CONSUMER.MSG.NEXT." + stream + "." + consumer, box.subject, body);
         return box;

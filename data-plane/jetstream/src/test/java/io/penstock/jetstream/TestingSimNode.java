@@ -37,13 +37,13 @@ import java.util.Random;
 import java.util.Set;
 
 /** A node with one account in the test's own thread and virtual time, that can crash and come back. */
-final class TestingSimNode {
-    static final JetStreamLimits UNLIMITED = new JetStreamLimits(-1, -1, -1, -1, -1, -1, -1, false, Map.of());
+public final class TestingSimNode {
+    public static final JetStreamLimits UNLIMITED = new JetStreamLimits(-1, -1, -1, -1, -1, -1, -1, false, Map.of());
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** A message as a client sees it. */
-    record Message(String subject, String reply, String headers, String payload) {
-        static Message of(InboundMessage m) {
+    public record Message(String subject, String reply, String headers, String payload) {
+        public static Message of(InboundMessage m) {
             byte[] headers = new byte[m.headersLength()];
             m.copyHeaders(headers, 0);
             byte[] payload = new byte[m.payloadLength()];
@@ -56,22 +56,22 @@ final class TestingSimNode {
         }
 
         /** The words behind NATS/1.0, or empty. */
-        String status() {
+        public String status() {
             String first = headers.isEmpty() ? "" : headers.substring(0, headers.indexOf('\r'));
             return first.length() > 9 ? first.substring(9) : "";
         }
 
         /** Whether it tells a publisher that no leader took the message, without a status that a library would retry. */
-        boolean isNotTaken() {
+        public boolean isNotTaken() {
             return headers.isEmpty() && payload.contains("\"err_code\":10008");
         }
 
         /** Whether a stream has judged the publish that this answers. */
-        boolean isVerdict() {
+        public boolean isVerdict() {
             return !payload.isEmpty() && !isNotTaken();
         }
 
-        String header(String name) {
+        public String header(String name) {
             int at = headers.indexOf("\n" + name + ":");
             return at < 0
                     ? null
@@ -80,43 +80,44 @@ final class TestingSimNode {
         }
     }
 
-    final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
-    final TestingLoops loops = new TestingLoops(loop, 1);
+    public final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
+    public final TestingLoops loops = new TestingLoops(loop, 1);
 
     /** One solo log and what survives a crash with it. */
-    record Solo(TestingLog log, TestingStoreFactory stores, Set<Checkpointed> parts) {}
+    public record Solo(TestingLog log, TestingStoreFactory stores, Set<Checkpointed> parts) {}
 
     /** One on each group loop. */
-    final List<Solo> solos = loops.all().stream()
+    public final List<Solo> solos = loops.all().stream()
             .skip(1)
             .map(own -> new Solo(new TestingLog(own), new TestingStoreFactory(), new LinkedHashSet<>()))
             .toList();
 
     /** Of the first solo log, which takes the first stream. */
-    final TestingLog log = solos.getFirst().log();
+    public final TestingLog log = solos.getFirst().log();
 
-    final TestingStoreFactory stores = solos.getFirst().stores();
-    final TestingInternalClient client = new TestingInternalClient("A");
+    public final TestingStoreFactory stores = solos.getFirst().stores();
+    public final TestingInternalClient client = new TestingInternalClient("A");
 
-    JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), "n1").build();
-    JetStreamLimits limits = UNLIMITED;
-    DiskSpace room = DiskSpace.ENOUGH;
-    GroupHosts hosts;
+    public JetStreamOptions options =
+            JetStreamOptions.builder(Path.of("unused"), "n1").build();
+    public JetStreamLimits limits = UNLIMITED;
+    public DiskSpace room = DiskSpace.ENOUGH;
+    public GroupHosts hosts;
 
     /** The first solo log at work. */
-    HostedGroup engine;
+    public HostedGroup engine;
 
     private int inbox;
     private final List<StoreDirectory> directories = new ArrayList<>();
 
     /** The object store and the disk; null before {@link #withArchive}. */
-    TestingObjects objects;
+    public TestingObjects objects;
 
-    TestingDisk disk;
-    long cacheBytes = 16 << 20;
+    public TestingDisk disk;
+    public long cacheBytes = 16 << 20;
 
     /** Before {@link #start}: gives the node an archive, and real file stores with small segments. */
-    TestingSimNode withArchive() {
+    public TestingSimNode withArchive() {
         objects = new TestingObjects();
         disk = new TestingDisk();
         return this;
@@ -132,14 +133,14 @@ final class TestingSimNode {
     }
 
     /** Lets time pass, with a checkpoint each second. */
-    void runWithCheckpoints(int seconds) {
+    public void runWithCheckpoints(int seconds) {
         for (int i = 0; i < seconds; i++) {
             loop.advance(TestingMembers.SECOND);
             checkpoint();
         }
     }
 
-    TestingSimNode start() {
+    public TestingSimNode start() {
         directories.clear();
         if (objects != null) {
             options = options.toBuilder()
@@ -160,16 +161,16 @@ final class TestingSimNode {
     }
 
     /** The log of the stream of this name. */
-    TestingLog logOf(String stream) {
+    public TestingLog logOf(String stream) {
         return (TestingLog) stream(stream).group().log();
     }
 
     /** The digests of the streams of all logs. */
-    List<Long> stateHashes() {
+    public List<Long> stateHashes() {
         return groups().stream().map(group -> group.streams().stateHash()).toList();
     }
 
-    List<HostedGroup> groups() {
+    public List<HostedGroup> groups() {
         return hosts.groups().solo().all();
     }
 
@@ -194,7 +195,7 @@ final class TestingSimNode {
     }
 
     /** Loses everything that is neither in the log nor in a checkpoint, then starts again. */
-    void crash() {
+    public void crash() {
         if (objects != null) {
             options.archive().objects().close();
         }
@@ -209,7 +210,7 @@ final class TestingSimNode {
     }
 
     /** Writes checkpoints of what changed and lets the log forget what they contain. */
-    void checkpoint() {
+    public void checkpoint() {
         solos.forEach(solo -> checkpoint(solo.log(), solo.parts()));
         for (StoreDirectory directory : directories) {
             try {
@@ -237,9 +238,9 @@ final class TestingSimNode {
 
     // --- client -----------------------------------------------------------------------------------------------
 
-    final class Inbox {
-        final String subject;
-        final List<Message> messages = new ArrayList<>();
+    public final class Inbox {
+        public final String subject;
+        public final List<Message> messages = new ArrayList<>();
         private final InternalSubscription subscription;
 
         private Inbox(String subject, String queue) {
@@ -247,31 +248,31 @@ final class TestingSimNode {
             this.subscription = client.subscribeQueue(subject, queue, m -> messages.add(Message.of(m)));
         }
 
-        void close() {
+        public void close() {
             subscription.close();
             loop.runAll();
         }
 
-        Message take() {
+        public Message take() {
             return messages.isEmpty() ? null : messages.removeFirst();
         }
     }
 
-    Inbox inbox() {
+    public Inbox inbox() {
         return inbox("_INBOX." + ++inbox);
     }
 
-    Inbox inbox(String subject) {
+    public Inbox inbox(String subject) {
         return queue(subject, "");
     }
 
-    Inbox queue(String subject, String queue) {
+    public Inbox queue(String subject, String queue) {
         Inbox box = new Inbox(subject, queue);
         loop.runAll();
         return box;
     }
 
-    static byte[] headers(String... pairs) {
+    public static byte[] headers(String... pairs) {
         if (pairs.length == 0) {
             return new byte[0];
         }
@@ -283,18 +284,18 @@ final class TestingSimNode {
     }
 
     /** Sends without waiting for anything. */
-    void send(String subject, String reply, String payload, String... headers) {
+    public void send(String subject, String reply, String payload, String... headers) {
         client.publish(subject, reply, headers(headers), payload.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Answers a message, asking for a reply when {@code inbox} is not null. */
-    void answer(Message message, Inbox inbox, String payload) {
+    public void answer(Message message, Inbox inbox, String payload) {
         send(message.reply, inbox == null ? null : inbox.subject, payload);
         loop.runAll();
     }
 
     /** Sends and answers the first reply, or null. */
-    Message request(String subject, String payload, String... headers) {
+    public Message request(String subject, String payload, String... headers) {
         Inbox box = inbox();
         send(subject, box.subject, payload, headers);
         loop.runAll();
@@ -302,7 +303,7 @@ final class TestingSimNode {
         return box.messages.isEmpty() ? null : box.messages.getFirst();
     }
 
-    static JsonNode json(Message message) {
+    public static JsonNode json(Message message) {
         try {
             return message == null ? null : MAPPER.readTree(message.payload);
         } catch (IOException e) {
@@ -310,20 +311,20 @@ final class TestingSimNode {
         }
     }
 
-    JsonNode api(String subject, String body, String... headers) {
+    public JsonNode api(String subject, String body, String... headers) {
         return json(request("$JS.API." + subject, body, headers));
     }
 
     /** Publishes and answers the acknowledgement. */
-    JsonNode publish(String subject, String payload, String... headers) {
+    public JsonNode publish(String subject, String payload, String... headers) {
         return json(request(subject, payload, headers));
     }
 
-    StreamLeader stream(String name) {
+    public StreamLeader stream(String name) {
         return stream("A", name);
     }
 
-    StreamLeader stream(String account, String name) {
+    public StreamLeader stream(String account, String name) {
         int owner = hosts.accounts().get(account).directory().loopOf(name);
         if (owner == StreamDirectory.NOWHERE) {
             throw new IllegalArgumentException("no stream " + name);
@@ -331,27 +332,27 @@ final class TestingSimNode {
         return hosts.byIndex(owner).account(account).stream(name);
     }
 
-    JsonNode createStream(String name, String more) {
+    public JsonNode createStream(String name, String more) {
         return api("STREAM.CREATE." + name, "{\"name\":\"" + name + "\"" + (more.isEmpty() ? "" : "," + more) + "}");
     }
 
     /** Creates a stream and runs the loop until it is idle. The settings are JSON with single quotes. */
-    JsonNode create(String name, String more) {
+    public JsonNode create(String name, String more) {
         JsonNode made = createStream(name, Stored.json(more));
         loop.runAll();
         return made;
     }
 
     /** Updates a stream. The settings are JSON with single quotes. */
-    JsonNode update(String name, String more) {
+    public JsonNode update(String name, String more) {
         return api("STREAM.UPDATE." + name, Stored.json("{'name':'" + name + "'," + more + "}"));
     }
 
-    List<String> payloads(String name) {
+    public List<String> payloads(String name) {
         return Stored.payloads(stream(name));
     }
 
-    JsonNode createConsumer(String stream, String name, String more) {
+    public JsonNode createConsumer(String stream, String name, String more) {
         return api(
                 "CONSUMER.CREATE." + stream + "." + name,
                 "{\"stream_name\":\"" + stream + "\",\"config\":{\"durable_name\":\"" + name + "\""

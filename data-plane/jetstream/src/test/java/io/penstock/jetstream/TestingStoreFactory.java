@@ -20,7 +20,7 @@ import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 
 /** Stores in memory whose checkpoints outlive a crash: what is on disk is what the last written checkpoint froze. */
-final class TestingStoreFactory implements StoreFactory {
+public final class TestingStoreFactory implements StoreFactory {
     private record Frozen(
             StoredStream stream, List<StoredMessage> messages, long lastSequence, long lastTime, byte[] attachment) {}
 
@@ -28,10 +28,10 @@ final class TestingStoreFactory implements StoreFactory {
     private StorageException failNext;
 
     /** Sequences that have to be prefetched; loading one that is still here fails. */
-    final Set<Long> cold = new HashSet<>();
+    public final Set<Long> cold = new HashSet<>();
 
     /** Runs within each prefetch. */
-    Runnable prefetching = () -> {};
+    public Runnable prefetching = () -> {};
 
     @Override
     public List<StoredStream> list() {
@@ -74,7 +74,7 @@ final class TestingStoreFactory implements StoreFactory {
     }
 
     /** Lets the next append fail. */
-    void failNextAppend(String message) {
+    public void failNextAppend(String message) {
         failNext = new StorageException(message);
     }
 

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
 /** One client connection of account A on a simulated node, which pauses as a real one does. */
-final class TestingTraffic implements ClusterTraffic {
+public final class TestingTraffic implements ClusterTraffic {
     private record Publish(String subject, Runnable route) {}
 
-    final PublishPauses pauses = new PublishPauses();
+    public final PublishPauses pauses = new PublishPauses();
     private final ArrayDeque<Publish> input = new ArrayDeque<>();
 
     /** What {@link #flushRoutes} answers. */
-    CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+    public CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
 
-    StreamLeaders leaders;
+    public StreamLeaders leaders;
 
     @Override
     public void resendTo(StreamLeaders known) {
@@ -35,12 +35,12 @@ final class TestingTraffic implements ClusterTraffic {
         return flushed;
     }
 
-    void publish(String subject, Runnable route) {
+    public void publish(String subject, Runnable route) {
         input.add(new Publish(subject, route));
     }
 
     /** Routes the input up to the first message that is held. */
-    void read() {
+    public void read() {
         while (!input.isEmpty() && pauses.find("A", input.element().subject) == null) {
             input.remove().route.run();
         }

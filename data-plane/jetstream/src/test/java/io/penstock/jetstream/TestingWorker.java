@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A client of one pull consumer on a {@link TestingSimNode}. */
-record TestingWorker(TestingSimNode node, String stream, String consumer) {
-    static final long SECOND = 1_000_000_000L;
+public record TestingWorker(TestingSimNode node, String stream, String consumer) {
+    public static final long SECOND = 1_000_000_000L;
 
     /** The messages that are there now. */
-    List<Message> fetch(int most) {
+    public List<Message> fetch(int most) {
         Inbox inbox = node.inbox();
         node.send(
                 "$JS.API.CONSUMER.MSG.NEXT." + stream + "." + consumer,
@@ -27,51 +27,51 @@ record TestingWorker(TestingSimNode node, String stream, String consumer) {
         return inbox.messages.stream().filter(m -> m.status().isEmpty()).toList();
     }
 
-    Message next() {
+    public Message next() {
         return fetch(1).getFirst();
     }
 
     /** Answers messages, and lets their progress reach the log. */
-    void answer(String body, Message... messages) {
+    public void answer(String body, Message... messages) {
         Arrays.stream(messages).forEach(message -> node.send(message.reply(), null, body));
         node.loop.advance(SECOND / 50);
     }
 
     /** Fetches what is there and gives all of it the same answer; answers the payloads. */
-    List<String> answerAll(String body) {
+    public List<String> answerAll(String body) {
         List<Message> messages = fetch(100_000);
         answer(body, messages.toArray(Message[]::new));
         return payloads(messages);
     }
 
-    static List<String> payloads(List<Message> messages) {
+    public static List<String> payloads(List<Message> messages) {
         return messages.stream().map(Message::payload).toList();
     }
 
-    JsonNode info() {
+    public JsonNode info() {
         return api("INFO", "");
     }
 
-    JsonNode status() {
+    public JsonNode status() {
         return api("STATUS", "");
     }
 
-    JsonNode api(String verb, String body) {
+    public JsonNode api(String verb, String body) {
         return node.api("CONSUMER." + verb + "." + stream + "." + consumer, body);
     }
 
     /** Creates or updates the consumer, with explicit acks unless {@code more} says otherwise. */
-    JsonNode put(String more) {
+    public JsonNode put(String more) {
         return node.createConsumer(
                 stream, consumer, "\"ack_policy\":\"explicit\"" + (more.isEmpty() ? "" : "," + more));
     }
 
-    static String deadLetters(String subject) {
+    public static String deadLetters(String subject) {
         return "\"metadata\":{\"penstock.dead_letter_subject\":\"" + subject + "\"}";
     }
 
     /** What a stream holds. */
-    static List<Message> stored(StreamMachine stream) {
+    public static List<Message> stored(StreamMachine stream) {
         List<Message> all = new ArrayList<>();
         StreamStore store = stream.store();
         for (long s = store.nextSequence(SubjectFilter.ALL, 1);
@@ -83,7 +83,7 @@ record TestingWorker(TestingSimNode node, String stream, String consumer) {
         return all;
     }
 
-    List<Message> stored(String name) {
+    public List<Message> stored(String name) {
         return stored(node.stream(name).machine());
     }
 }

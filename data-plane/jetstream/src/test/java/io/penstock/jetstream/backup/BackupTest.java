@@ -1,0 +1,242 @@
+package io.penstock.jetstream.backup;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.Stored.json;
+import static io.penstock.jetstream.TestingServer.next;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.TestingServer;
+import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.TestingSimNode.Message;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.storage.disk.TestingDisk;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Backups and restores from request to last answer, on a server with its own threads. */
+class BackupTest {
+    private record Chunk(String reply, String status, byte[] bytes) {}
+
+    private final TestingDisk disk = new TestingDisk();
+    private final TestingServer server = new TestingServer(disk);
+    private final BlockingQueue<Chunk> chunks = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Message> answers = new LinkedBlockingQueue<>();
+    private final Random random = new Random(1);
+
+    @BeforeEach
+    void fill() throws InterruptedException {
+        server.client.subscribe("answers", m -> answers.add(Message.of(m)));
+        server.client.subscribe("backup", m -> {
+            byte[] bytes = new byte[m.payloadLength()];
+            m.copyPayload(bytes, 0);
+            chunks.add(new Chunk(m.reply(), Message.of(m).status(), bytes));
+        });
+        api("STREAM.CREATE.S", "{'name':'S'}");
+        for (int i = 0; i < 3; i++) {
+            publish(2_000);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private JsonNode api(String subject, String body) throws InterruptedException {
+        return server.request("$JS.API." + subject, json(body));
+    }
+
+    private Message ask(String subject, byte[] body) throws InterruptedException {
+        server.client.publish(subject, "answers", Headers.NONE, body);
+        return next(answers);
+    }
+
+    private void publish(int length) throws InterruptedException {
+        byte[] payload = new byte[length];
+        random.nextBytes(payload);
+        ask("S", payload);
+    }
+
+    private void createConsumer(String name, String more) throws InterruptedException {
+        api(
+                "CONSUMER.CREATE.S." + name,
+                "{'stream_name':'S','config':{'durable_name':'" + name + "','ack_policy':'explicit'" + more + "}}");
+    }
+
+    private BlockingQueue<Message> advisories(String word) {
+        BlockingQueue<Message> heard = new LinkedBlockingQueue<>();
+        server.client.subscribe("$JS.EVENT.ADVISORY.STREAM." + word + ".S", m -> heard.add(Message.of(m)));
+        return heard;
+    }
+
+    private Chunk chunk() throws InterruptedException {
+        return chunks.poll(1, TimeUnit.MINUTES);
+    }
+
+    /** Takes a backup, and deletes the stream. */
+    private byte[] backUp(String more) throws InterruptedException {
+        BlockingQueue<Message> ended = advisories("SNAPSHOT_COMPLETE");
+        api("STREAM.SNAPSHOT.S", "{'deliver_subject':'backup'" + more + "}");
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        Chunk chunk = chunk();
+        for (; chunk.reply != null; chunk = chunk()) {
+            backup.writeBytes(chunk.bytes);
+            server.client.publish(chunk.reply, null, Headers.NONE, Headers.NONE);
+        }
+        assertThat(chunk.status).isEqualTo("204");
+        assertThat(TestingSimNode.json(next(ended)).has("error")).isFalse();
+        api("STREAM.DELETE.S", "");
+        return backup.toByteArray();
+    }
+
+    private String beginRestore(String config) throws InterruptedException {
+        return api("STREAM.RESTORE.S", "{'config':{" + config + "},'state':{}}")
+                .get("deliver_subject")
+                .asText();
+    }
+
+    private JsonNode send(String subject, byte[] backup) throws InterruptedException {
+        Message answer = ask(subject, backup);
+        return TestingSimNode.json(answer.payload().isEmpty() ? ask(subject, Headers.NONE) : answer);
+    }
+
+    private JsonNode restore(byte[] backup) throws InterruptedException {
+        return send(beginRestore("'name':'S'"), backup);
+    }
+
+    private void limit(long storage, long consumers) {
+        server.accounts.accountEnabled(
+                "A", server.client, new JetStreamLimits(1, storage, -1, consumers, -1, -1, -1, false, Map.of()));
+        server.jetStream.sums();
+    }
+
+    private void assertNothingIsLeft() throws InterruptedException {
+        assertThat(error(api("STREAM.INFO.S", ""))).isEqualTo(10059);
+        assertThat(disk.files(".part")).isEmpty();
+    }
+
+    @Test
+    void aRestoreBringsBackTheMessagesAndWhereEachConsumerWas() throws InterruptedException {
+        publish(300_000);
+        publish(10);
+        api("STREAM.MSG.DELETE.S", "{'seq':3}");
+        createConsumer("logged", "");
+        createConsumer("memory", ",'mem_storage':true");
+        for (String name : List.of("logged", "memory")) {
+            ask(next(server.send("$JS.API.CONSUMER.MSG.NEXT.S." + name, "")).reply(), Headers.NONE);
+        }
+        JsonNode state = api("STREAM.INFO.S", "").get("state");
+        JsonNode large = api("STREAM.MSG.GET.S", "{'seq':4}");
+        byte[] backup = backUp("");
+        BlockingQueue<Message> begun = advisories("RESTORE_CREATE");
+        BlockingQueue<Message> ended = advisories("RESTORE_COMPLETE");
+
+        assertThat(restore(backup).get("state")).isEqualTo(state);
+        assertThat(api("STREAM.MSG.GET.S", "{'seq':4}")).isEqualTo(large);
+        for (String name : List.of("logged", "memory")) {
+            JsonNode info = api("CONSUMER.INFO.S." + name, "");
+            assertThat(info.at("/ack_floor/stream_seq").asInt()).as(name).isOne();
+            assertThat(info.get("num_pending").asInt()).as(name).isEqualTo(3);
+        }
+        assertThat(TestingSimNode.json(next(begun)).get("type").asText())
+                .isEqualTo("io.nats.jetstream.advisory.v1.restore_create");
+        JsonNode advisory = TestingSimNode.json(next(ended));
+        assertThat(advisory.get("bytes").asInt()).isEqualTo(backup.length);
+        assertThat(advisory.at("/client/acc").asText()).isEqualTo("A");
+        assertThat(disk.files(".part")).isEmpty();
+    }
+
+    @Test
+    void aBackupInSmallChunksWithoutConsumersIsRestoredUnderTheNameInTheSubject() throws InterruptedException {
+        createConsumer("c", "");
+        byte[] backup = backUp(",'no_consumers':true,'chunk_size':1024,'window_size':1024");
+        assertThat(error(api("STREAM.RESTORE.T", "{'config':{'name':'S'}}"))).isEqualTo(10056);
+        JsonNode state = send(beginRestore(""), backup).get("state");
+        assertThat(state.get("messages").asInt()).isEqualTo(3);
+        assertThat(state.get("consumer_count").asInt()).isZero();
+    }
+
+    @Test
+    void aBackupSendsOneWindowAndEndsWithItsStream() throws InterruptedException {
+        BlockingQueue<Message> ended = advisories("SNAPSHOT_COMPLETE");
+        api("STREAM.SNAPSHOT.S", "{'deliver_subject':'backup','chunk_size':1,'window_size':2048}");
+        assertThat(chunk().bytes).hasSize(1024);
+        assertThat(chunk().reply).startsWith("$JS.SNAPSHOT.ACK.S.").endsWith(".1024.2");
+        api("STREAM.DELETE.S", "");
+        assertThat(chunk().reply).isNull();
+        assertThat(TestingSimNode.json(next(ended)).has("error")).isTrue();
+    }
+
+    @Test
+    void aDamagedOrShortBackupLeavesNothingAndFreesItsPlace() throws InterruptedException {
+        byte[] backup = backUp("");
+        byte[] damaged = backup.clone();
+        damaged[backup.length / 2] ^= 1;
+        for (int i = 0; i < 9; i++) {
+            assertThat(error(restore(i == 0 ? damaged : Arrays.copyOf(backup, backup.length * i / 9))))
+                    .isEqualTo(10062);
+        }
+        assertNothingIsLeft();
+        assertThat(restore(backup).at("/state/messages").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    void aRestoreKeepsToTheAccountsStorageAndConsumers() throws InterruptedException {
+        createConsumer("a", "");
+        createConsumer("b", "");
+        long bytes = api("STREAM.INFO.S", "").at("/state/bytes").asLong();
+        byte[] backup = backUp("");
+        limit(bytes - 1, 2);
+        assertThat(error(restore(backup))).isEqualTo(10047);
+        assertThat(error(TestingSimNode.json(ask(beginRestore(""), new byte[(1 << 20) + (int) bytes]))))
+                .isEqualTo(10047);
+        limit(bytes, 1);
+        assertThat(restore(backup).at("/error/description").asText()).contains("maximum consumers");
+        assertNothingIsLeft();
+        limit(bytes, 2);
+        assertThat(restore(backup).at("/state/consumer_count").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void aStreamThatIsCreatedDuringTheUploadIsKept() throws InterruptedException {
+        byte[] backup = backUp("");
+        String subject = beginRestore("");
+        api("STREAM.CREATE.S", "{'name':'S'}");
+        assertThat(error(send(subject, backup))).isEqualTo(10130);
+        assertThat(api("STREAM.INFO.S", "").at("/state/messages").asInt(-1)).isZero();
+    }
+
+    @Test
+    void onlyATenantsOwnBackupHasBoundsOnItsLists() throws InterruptedException {
+        byte[] backup = backUp("");
+        String config = IntStream.range(0, 20_000)
+                .mapToObj(i -> "'s." + i + "x".repeat(220) + "'")
+                .collect(Collectors.joining(",", "'name':'S','subjects':['S',", "]"));
+
+        assertThat(send(beginRestore(config), backup).at("/config/subjects")).hasSize(20_001);
+
+        api("STREAM.DELETE.S", "");
+        server.accounts.accountEnabled(
+                "A",
+                server.client,
+                new JetStreamLimits(1, -1, -1, -1, -1, -1, -1, false, Map.of()).withPolicy(1, true));
+        server.jetStream.sums();
+        assertThat(api("STREAM.RESTORE.S", "{'config':{" + config + "},'state':{}}")
+                        .at("/error/description")
+                        .asText())
+                .contains("maximum allowed is 4194304 bytes");
+    }
+}
