@@ -24,9 +24,9 @@ import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
 
 /** Makes keys and certificates with the openssl command, as operators do. */
-final class TestingAuthority {
-    static final String EC = "ecparam -name prime256v1 -genkey";
-    static final String LOCAL = "subjectAltName=DNS:localhost,IP:127.0.0.1";
+public final class TestingAuthority {
+    public static final String EC = "ecparam -name prime256v1 -genkey";
+    public static final String LOCAL = "subjectAltName=DNS:localhost,IP:127.0.0.1";
     private static final DateTimeFormatter OPENSSL_TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -35,37 +35,38 @@ final class TestingAuthority {
     private int count;
 
     /** A certificate and its key. */
-    record Issued(Path certificate, Path key) {
+    public record Issued(Path certificate, Path key) {
         /** The settings of a {@code tls} block that shows it. */
-        String settings() {
+        public String settings() {
             return "cert_file: \"" + certificate + "\", key_file: \"" + key + "\"";
         }
 
-        X509Certificate parsed() {
+        public X509Certificate parsed() {
             return PemFiles.authorities(certificate).getFirst();
         }
     }
 
-    TestingAuthority(Path directory) throws IOException, InterruptedException {
+    public TestingAuthority(Path directory) throws IOException, InterruptedException {
         this.directory = Files.createDirectories(directory);
         this.root = issue((Issued) null, EC, "/CN=" + directory.getFileName(), "basicConstraints=critical,CA:TRUE");
     }
 
-    Path certificate() {
+    public Path certificate() {
         return root.certificate();
     }
 
     /** The setting of a {@code tls} block that trusts this authority. */
-    String trusted() {
+    public String trusted() {
         return "ca_file: \"" + root.certificate() + "\"";
     }
 
-    Issued issue(String keyCommand, String subject, String... extensions) throws IOException, InterruptedException {
+    public Issued issue(String keyCommand, String subject, String... extensions)
+            throws IOException, InterruptedException {
         return issue(root, keyCommand, subject, extensions);
     }
 
     /** @param issuer null for a self-signed certificate */
-    Issued issue(Issued issuer, String keyCommand, String subject, String... extensions)
+    public Issued issue(Issued issuer, String keyCommand, String subject, String... extensions)
             throws IOException, InterruptedException {
         count++;
         Issued issued = new Issued(directory.resolve(count + ".pem"), directory.resolve(count + ".key"));
@@ -114,12 +115,12 @@ final class TestingAuthority {
     }
 
     /** What a test does with a certificate while it is valid. It may be repeated with another certificate. */
-    interface Use {
+    public interface Use {
         void accept(Issued certificate) throws Exception;
     }
 
     /** Returns when a copy of the certificate has been used and has then expired. A slow machine gets a longer one. */
-    void useUntilExpired(Issued model, Use use) throws Exception {
+    public void useUntilExpired(Issued model, Use use) throws Exception {
         for (int seconds = 3; ; seconds *= 2) {
             Instant end = Instant.now().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
             try {
@@ -150,7 +151,7 @@ final class TestingAuthority {
     }
 
     /** A client that trusts this authority by the runtime's own rules, and shows {@code own} unless it is null. */
-    SSLContext client(Issued own) throws GeneralSecurityException, IOException {
+    public SSLContext client(Issued own) throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry("root", root.parsed());

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The {@code nats} command with the options of one connection. */
-final class TestingCli {
+public final class TestingCli {
     private final List<String> options;
 
-    TestingCli(String... options) {
+    public TestingCli(String... options) {
         this.options = List.of(options);
     }
 
     /** Runs a command that must end with this exit code, and returns both of its outputs. */
-    String run(int exitCode, String... arguments) throws IOException, InterruptedException {
+    public String run(int exitCode, String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of(TestingProcessCluster.cli().toString(), "--no-context"));
         command.addAll(options);

@@ -26,8 +26,8 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.pollinterval.PollInterval;
 
 /** The Java client with shorthands for JetStream. Request bodies are JSON with apostrophes for quotes. */
-record TestingClient(Connection nats) implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+public record TestingClient(Connection nats) implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** Most conditions ask a server, so a long wait asks less often. */
     static final PollInterval BACKOFF = (count, _) -> Duration.ofMillis(Math.min(20L * count, 250));
@@ -39,7 +39,7 @@ record TestingClient(Connection nats) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Connects as a user whose password is its name. */
-    static TestingClient connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
+    public static TestingClient connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         return new TestingClient(Nats.connect(new Options.Builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
                 .userInfo(user, user)
@@ -50,25 +50,25 @@ record TestingClient(Connection nats) implements AutoCloseable {
                 .build()));
     }
 
-    static ConditionFactory eventually() {
+    public static ConditionFactory eventually() {
         return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(BACKOFF);
     }
 
     /** The texts {@code first} to {@code last}, which {@link #publish} sends. */
-    static List<String> numbers(int first, int last) {
+    public static List<String> numbers(int first, int last) {
         return IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList();
     }
 
-    static String text(Message message) {
+    public static String text(Message message) {
         return new String(message.getData(), UTF_8);
     }
 
     /** The answer to a request of the API; a missing node without one. */
-    JsonNode ask(String subject, String body) {
+    public JsonNode ask(String subject, String body) {
         return request("$JS.API." + subject, null, body, PATIENCE);
     }
 
-    JsonNode request(String subject, Headers headers, String body, Duration patience) {
+    public JsonNode request(String subject, Headers headers, String body, Duration patience) {
         try {
             Message answer =
                     nats.request(subject, headers, body.replace('\'', '"').getBytes(UTF_8), patience);
@@ -82,7 +82,7 @@ record TestingClient(Connection nats) implements AutoCloseable {
     }
 
     /** As {@link #ask}, for a request that must succeed. */
-    JsonNode require(String subject, String body) {
+    public JsonNode require(String subject, String body) {
         return succeeded(ask(subject, body));
     }
 
@@ -93,27 +93,27 @@ record TestingClient(Connection nats) implements AutoCloseable {
         return answer;
     }
 
-    void stream(String name, String settings) {
+    public void stream(String name, String settings) {
         require("STREAM.CREATE." + name, "{'name':'" + name + "'," + settings + "}");
     }
 
     /** The answer to creating or updating a durable consumer with explicit acknowledgements. */
-    JsonNode consumer(String stream, String name, String settings) {
+    public JsonNode consumer(String stream, String name, String settings) {
         return ask("CONSUMER.CREATE." + stream + "." + name, consumerRequest(stream, name, settings));
     }
 
-    static String consumerRequest(String stream, String name, String settings) {
+    public static String consumerRequest(String stream, String name, String settings) {
         return "{'stream_name':'%s','config':{'durable_name':'%s','ack_policy':'explicit',%s}}"
                 .formatted(stream, name, settings);
     }
 
     /** A read that the caller polls; a missing node when no answer comes soon. */
-    JsonNode attempt(String subject) {
+    public JsonNode attempt(String subject) {
         return request("$JS.API." + subject, null, "", ATTEMPT);
     }
 
     /** Polls a read until its answer has this value. */
-    JsonNode await(String subject, String pointer, Object value) {
+    public JsonNode await(String subject, String pointer, Object value) {
         JsonNode[] last = new JsonNode[1];
         eventually().untilAsserted(() -> {
             last[0] = attempt(subject);
@@ -125,12 +125,12 @@ record TestingClient(Connection nats) implements AutoCloseable {
     }
 
     /** The stream's info once it has exactly so many messages. */
-    JsonNode awaitMessages(String stream, long messages) {
+    public JsonNode awaitMessages(String stream, long messages) {
         return await("STREAM.INFO." + stream, "/state/messages", messages);
     }
 
     /** Publishes the numbers {@code first} to {@code last}, each of which must be acknowledged. */
-    void publish(String subject, int first, int last) throws IOException {
+    public void publish(String subject, int first, int last) throws IOException {
         List<CompletableFuture<Message>> answers = new ArrayList<>();
         for (int number = first; number <= last; number++) {
             answers.add(
@@ -145,7 +145,8 @@ record TestingClient(Connection nats) implements AutoCloseable {
     }
 
     /** Waits until a stream has so many messages, and reads them. */
-    List<Message> read(String stream, int messages) throws IOException, JetStreamApiException, InterruptedException {
+    public List<Message> read(String stream, int messages)
+            throws IOException, JetStreamApiException, InterruptedException {
         awaitMessages(stream, messages);
         Subscription subscription = nats.jetStream()
                 .subscribe(
@@ -164,7 +165,8 @@ record TestingClient(Connection nats) implements AutoCloseable {
     }
 
     /** The payloads of {@link #read}. */
-    List<String> texts(String stream, int messages) throws IOException, JetStreamApiException, InterruptedException {
+    public List<String> texts(String stream, int messages)
+            throws IOException, JetStreamApiException, InterruptedException {
         return read(stream, messages).stream().map(TestingClient::text).toList();
     }
 

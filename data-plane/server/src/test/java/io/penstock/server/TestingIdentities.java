@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /** An operator, its system account and an account with JetStream, with a credentials file for a user of each. */
-final class TestingIdentities {
+public final class TestingIdentities {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final NKeyPair operator = pair(KeyType.OPERATOR);
@@ -37,13 +37,13 @@ final class TestingIdentities {
     private final Path directory;
 
     /** Writes {@code sys.creds} and {@code a.creds}. */
-    TestingIdentities(Path directory) throws IOException {
+    public TestingIdentities(Path directory) throws IOException {
         this.directory = directory;
         user("sys", system);
         user("a", account);
     }
 
-    static NKeyPair pair(KeyType type) {
+    public static NKeyPair pair(KeyType type) {
         return NKeyPair.generate(type, RANDOM);
     }
 
@@ -56,13 +56,13 @@ final class TestingIdentities {
     }
 
     /** Writes {@code <name>.creds} for a user of the account with JetStream who has these rights to publish. */
-    void addUser(String name, List<String> allow, List<String> deny) throws IOException {
+    public void addUser(String name, List<String> allow, List<String> deny) throws IOException {
         Permissions permissions = new Permissions(new Permissions.Rules(allow, deny), Permissions.Rules.NONE, null);
         user(name, account, UserLimits.UNLIMITED.withPermissions(permissions));
     }
 
     /** Writes {@code <name>.creds} for a user of the account with JetStream or of an added one. */
-    void addUser(String name, String accountKey, Permissions permissions) throws IOException {
+    public void addUser(String name, String accountKey, Permissions permissions) throws IOException {
         user(name, added.getOrDefault(accountKey, account), UserLimits.UNLIMITED.withPermissions(permissions));
     }
 
@@ -73,7 +73,7 @@ final class TestingIdentities {
     }
 
     /** Writes {@code management.creds}; returns the signing key that the account's claims need for it. */
-    SigningKey addManagement() throws IOException {
+    public SigningKey addManagement() throws IOException {
         NKeyPair key = pair(KeyType.ACCOUNT);
         NKeyPair user = pair(KeyType.USER);
         UserClaims claims = UserClaims.of(user.publicKey(), "management", account(), UserLimits.SCOPED, List.of());
@@ -82,7 +82,7 @@ final class TestingIdentities {
     }
 
     /** Makes another account and writes {@code <name>.creds}; returns its public key. */
-    String addAccount(String name) throws IOException {
+    public String addAccount(String name) throws IOException {
         NKeyPair key = pair(KeyType.ACCOUNT);
         user(name, key);
         added.put(key.publicKey(), key);
@@ -90,7 +90,7 @@ final class TestingIdentities {
     }
 
     /** The claims of a new account on the Free plan, except that they allow bearer tokens. */
-    String freeAccountJwt(String key) {
+    public String freeAccountJwt(String key) {
         JetStreamClaimLimits jetStream =
                 new JetStreamClaimLimits(256L << 20, 10L << 30, 100, 1_000, 20_000, -1, -1, false);
         List<String> tags = new ArrayList<>(new RateLimits(50_000, 50 << 20, 1_000, 200).toTags());
@@ -104,17 +104,17 @@ final class TestingIdentities {
     }
 
     /** A bearer token for a new user of an account, valid on loopback. */
-    String bearerIn(NKeyPair of) {
+    public String bearerIn(NKeyPair of) {
         return bearer(of, pair(KeyType.USER), "127.0.0.0/8");
     }
 
     /** A bearer token of the system account that is valid only from this network. */
-    String systemBearer(String network) {
+    public String systemBearer(String network) {
         return bearer(system, pair(KeyType.USER), network);
     }
 
     /** A bearer token for this user in the account with JetStream, valid on loopback. */
-    String bearer(NKeyPair user) {
+    public String bearer(NKeyPair user) {
         return bearer(account, user, "127.0.0.0/8");
     }
 
@@ -133,26 +133,26 @@ final class TestingIdentities {
         return sign(UserClaims.of(user.publicKey(), "bearer", "", limits, List.of()), of);
     }
 
-    String signed(AccountClaims claims) {
+    public String signed(AccountClaims claims) {
         return sign(claims, operator);
     }
 
-    Path credentials(String name) {
+    public Path credentials(String name) {
         return directory.resolve(name + ".creds");
     }
 
-    String account() {
+    public String account() {
         return account.publicKey();
     }
 
     /** The JWT of the account with JetStream, which no node knows until it is pushed. */
-    String accountJwt(String... tags) {
+    public String accountJwt(String... tags) {
         return accountJwt(
                 AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)),
                 tags);
     }
 
-    String accountJwt(AccountLimits limits, String... tags) {
+    public String accountJwt(AccountLimits limits, String... tags) {
         return sign(
                 AccountClaims.builder(account.publicKey(), "A")
                         .limits(limits)
@@ -162,11 +162,11 @@ final class TestingIdentities {
     }
 
     /** The part of a node's file that makes it a node of this operator. */
-    String configuration(Path store) {
+    public String configuration(Path store) {
         return configuration(store, List.of());
     }
 
-    String configuration(Path store, List<String> signingKeys) {
+    public String configuration(Path store, List<String> signingKeys) {
         OperatorClaims claims = new OperatorClaims(
                 Registered.about(operator.publicKey(), "testing"),
                 2,

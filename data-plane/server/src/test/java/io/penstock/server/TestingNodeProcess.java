@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /** Our node or nats-server. Adds the ports file, monitoring pages and a raw client to {@link ServerProcess}. */
-final class TestingNodeProcess implements AutoCloseable {
+public final class TestingNodeProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
@@ -43,11 +43,11 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** Starts ours; the ports file goes into the directory. */
-    static TestingNodeProcess start(Path directory, String... flags) throws IOException {
+    public static TestingNodeProcess start(Path directory, String... flags) throws IOException {
         return start(Programs.broker(), directory, flags);
     }
 
-    static TestingNodeProcess start(Path executable, Path directory, String... flags) throws IOException {
+    public static TestingNodeProcess start(Path executable, Path directory, String... flags) throws IOException {
         List<String> all = new ArrayList<>(List.of(flags));
         all.addAll(List.of("--ports_file_dir", directory.toString()));
         return new TestingNodeProcess(
@@ -55,12 +55,12 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** Runs ours to its end. */
-    static Outcome run(Path directory, String... flags) {
+    public static Outcome run(Path directory, String... flags) {
         return ServerProcess.run(Programs.broker(), directory, flags);
     }
 
     /** Closes each one, also when the log check of an earlier one fails. Skips nulls. */
-    static void closeAll(Collection<? extends AutoCloseable> resources) {
+    public static void closeAll(Collection<? extends AutoCloseable> resources) {
         AssertionError failure = null;
         for (AutoCloseable resource : resources) {
             try {
@@ -81,19 +81,19 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** Starts the node again after it has ended. */
-    void launch() {
+    public void launch() {
         process.start();
         paused = false;
     }
 
     /** See {@link ServerProcess#allowError}. */
-    TestingNodeProcess allowError(String text) {
+    public TestingNodeProcess allowError(String text) {
         process.allowError(text);
         return this;
     }
 
     /** Waits until the node has joined its cluster and is healthy, as a readiness probe and an operator see it. */
-    void awaitReady() {
+    public void awaitReady() {
         TestingClient.eventually().atMost(TestingProcessCluster.PATIENCE).untilAsserted(() -> {
             for (String page : List.of("healthz?joined=1", "healthz")) {
                 HttpResponse<String> health = get(page);
@@ -105,7 +105,7 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** Waits for the ports file, which comes when everything listens. */
-    JsonNode ports() throws IOException {
+    public JsonNode ports() throws IOException {
         Path file = portsFile();
         JsonNode[] found = {JSON.missingNode()};
         TestingClient.eventually().until(() -> {
@@ -125,15 +125,15 @@ final class TestingNodeProcess implements AutoCloseable {
         }
     }
 
-    Path portsFile() {
+    public Path portsFile() {
         return directory.resolve("nats-server_" + process.pid() + ".ports");
     }
 
-    int port(String kind) throws IOException {
+    public int port(String kind) throws IOException {
         return URI.create(ports().get(kind).get(0).asText()).getPort();
     }
 
-    void awaitLog(String text) {
+    public void awaitLog(String text) {
         Awaitility.await("'" + text + "' in the log").atMost(PATIENCE).until(() -> {
             boolean alive = process.isAlive();
             return log().contains(text) || !alive;
@@ -142,19 +142,19 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** The output of the latest run. */
-    String log() {
+    public String log() {
         return process.latestLogText();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         process.signal(name);
         paused = name.equals("STOP") || (paused && !name.equals("CONT"));
     }
@@ -165,31 +165,31 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** TERM at once, without a process that sends it. */
-    void terminate() {
+    public void terminate() {
         process.terminate();
     }
 
     /** The exit code, once it has ended. */
-    int awaitExit() {
+    public int awaitExit() {
         return process.awaitExit();
     }
 
     /** SIGKILL and the end of the process. */
-    void kill() {
+    public void kill() {
         process.kill();
     }
 
     /** A page of the monitoring port. */
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port("monitoring") + "/" + path);
         return HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    JsonNode json(String path) throws IOException, InterruptedException {
+    public JsonNode json(String path) throws IOException, InterruptedException {
         return JSON.readTree(get(path).body());
     }
 
-    Client connect(String credentials) throws IOException {
+    public Client connect(String credentials) throws IOException {
         return new Client(port("nats"), credentials);
     }
 
@@ -200,7 +200,7 @@ final class TestingNodeProcess implements AutoCloseable {
     }
 
     /** A client that writes protocol lines and reads until one begins as expected. */
-    static final class Client implements AutoCloseable {
+    public static final class Client implements AutoCloseable {
         /** Begins above the sids that tests write by hand. */
         private static final AtomicLong NEXT_SID = new AtomicLong(1_000);
 
@@ -208,7 +208,7 @@ final class TestingNodeProcess implements AutoCloseable {
         private final BufferedReader in;
         private final String info;
 
-        Client(int port, String credentials) throws IOException {
+        public Client(int port, String credentials) throws IOException {
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout((int) PATIENCE.toMillis());
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
@@ -217,16 +217,16 @@ final class TestingNodeProcess implements AutoCloseable {
                     + "\"lang\":\"java\",\"version\":\"1\"" + credentials + "}\r\n");
         }
 
-        String info() {
+        public String info() {
             return info;
         }
 
-        void send(String text) throws IOException {
+        public void send(String text) throws IOException {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
         /** The next line that begins so; null when the server closed before. */
-        String await(String start) throws IOException {
+        public String await(String start) throws IOException {
             String line;
             do {
                 line = in.readLine();
@@ -234,7 +234,7 @@ final class TestingNodeProcess implements AutoCloseable {
             return line;
         }
 
-        void ping() throws IOException {
+        public void ping() throws IOException {
             send("PING\r\n");
             assertThat(await("PONG")).isNotNull();
         }
@@ -243,7 +243,7 @@ final class TestingNodeProcess implements AutoCloseable {
          * Publishes with a reply inbox and returns the body of the first answer; of an answer that is only a status,
          * its first line of headers.
          */
-        String request(String subject, String body) throws IOException {
+        public String request(String subject, String body) throws IOException {
             // A sid is never used again: nats-server ends a subscription only after it has sent its last message, and
             // ignores a SUB of that sid in between. An inbox neither: another client's answer would be taken for ours.
             long sid = NEXT_SID.getAndIncrement();
@@ -258,7 +258,7 @@ final class TestingNodeProcess implements AutoCloseable {
         }
 
         /** Deletes all streams of the client's account. */
-        void deleteStreams() throws IOException {
+        public void deleteStreams() throws IOException {
             for (JsonNode name :
                     JSON.readTree(request("$JS.API.STREAM.NAMES", "{}")).required("streams")) {
                 assertThat(request("$JS.API.STREAM.DELETE." + name.asText(), ""))

@@ -72,13 +72,13 @@ public final class TestingPem {
     }
 
     /** A {@code tls} block that shows this certificate and trusts it. */
-    String block() {
+    public String block() {
         return "tls { cert_file: \"" + certificate + "\", key_file: \"" + key + "\", ca_file: \"" + certificate
                 + "\" }";
     }
 
     /** Trusts the certificate, and shows it if wanted. */
-    SSLContext context(boolean shows) throws GeneralSecurityException, IOException {
+    public SSLContext context(boolean shows) throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry(ALIAS, keys.getCertificate(ALIAS));

@@ -41,8 +41,8 @@ import org.awaitility.core.ThrowingRunnable;
  * own, and the real command-line client. A test waits for readiness and then sends each command once; only
  * {@link #duringFault} repeats commands. Methods named {@code await…} poll by reading.
  */
-final class TestingProcessCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+public final class TestingProcessCluster implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /** How long a command that is sent once waits for its answer. */
     private static final Duration ANSWER = Duration.ofSeconds(45);
@@ -85,13 +85,13 @@ final class TestingProcessCluster implements AutoCloseable {
             """;
 
     /** What a command printed, and how it ended. */
-    record Output(int code, String text) {}
+    public record Output(int code, String text) {}
 
     /**
      * @param identities null for accounts in the file: {@code a} for everybody, {@code b} and {@code sys} with their names for passwords
      * @param tls null for none
      */
-    TestingProcessCluster(Path directory, int count, TestingIdentities identities, TestingPem tls) {
+    public TestingProcessCluster(Path directory, int count, TestingIdentities identities, TestingPem tls) {
         this.directory = directory;
         this.identities = identities;
         this.tls = tls;
@@ -102,29 +102,29 @@ final class TestingProcessCluster implements AutoCloseable {
         founders = count;
     }
 
-    static Path cli() {
+    public static Path cli() {
         return Programs.installed("nats").orElse(null);
     }
 
     // --- processes ------------------------------------------------------------------------------------------------
 
     /** Adds lines to the files of the nodes that start from now on. */
-    void configure(String lines) {
+    public void configure(String lines) {
         settings = lines;
     }
 
     /** Adds keys to the jetstream block of the nodes that start from now on. */
-    void jetStream(String keys) {
+    public void jetStream(String keys) {
         jetStream = ", " + keys;
     }
 
     /** Gives a node another {@code server_name} from its next start on. */
-    void rename(int node, String name) {
+    public void rename(int node, String name) {
         names.put(node, name);
     }
 
     /** Adds to the environment of a node, before its first start. A value may use shell variables. */
-    void environment(int node, Map<String, String> variables) throws IOException {
+    public void environment(int node, Map<String, String> variables) throws IOException {
         StringBuilder script = new StringBuilder("#!/bin/sh\n");
         variables.forEach((name, value) -> script.append("export %s=\"%s\"\n".formatted(name, value)));
         script.append("exec '%s' \"$@\"\n".formatted(Programs.broker()));
@@ -133,17 +133,17 @@ final class TestingProcessCluster implements AutoCloseable {
         launchers.put(node, launcher);
     }
 
-    void founders(int count) {
+    public void founders(int count) {
         founders = count;
     }
 
     /** Replaces the accounts of the nodes that start from now on. */
-    void accounts(String block) {
+    public void accounts(String block) {
         accountsInFile = block;
     }
 
     /** Starts all nodes and waits until they are ready. */
-    void startAll() throws IOException {
+    public void startAll() throws IOException {
         for (int i = 0; i < nodes.length; i++) {
             start(i);
         }
@@ -151,7 +151,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Waits until every running node is ready. */
-    void awaitReady() {
+    public void awaitReady() {
         running().forEach(TestingNodeProcess::awaitReady);
     }
 
@@ -159,12 +159,12 @@ final class TestingProcessCluster implements AutoCloseable {
         return Stream.of(nodes).filter(node -> node != null && node.isAlive()).toList();
     }
 
-    void start(int node) throws IOException {
+    public void start(int node) throws IOException {
         start(node, true);
     }
 
     /** Starts a node in the cluster, or alone with the same store. */
-    void start(int node, boolean clustered) throws IOException {
+    public void start(int node, boolean clustered) throws IOException {
         Path home = Files.createDirectories(home(node));
         Path file = home.resolve("node.conf");
         String encryption = tls == null ? "" : tls.block().replace("{", "{ timeout: 5,");
@@ -209,29 +209,29 @@ final class TestingProcessCluster implements AutoCloseable {
         }
     }
 
-    TestingNodeProcess node(int node) {
+    public TestingNodeProcess node(int node) {
         return nodes[node];
     }
 
-    int routePort(int node) {
+    public int routePort(int node) {
         return routes.get(node);
     }
 
-    Path home(int node) {
+    public Path home(int node) {
         return directory.resolve("n" + node);
     }
 
     /** Allows an error in the log of every node that has been started. */
-    void allowError(String text) {
+    public void allowError(String text) {
         Stream.of(nodes).filter(node -> node != null).forEach(node -> node.allowError(text));
     }
 
-    void kill(int node) {
+    public void kill(int node) {
         nodes[node].kill();
     }
 
     /** Removes everything a node that is down has stored. */
-    void wipe(int node) throws IOException {
+    public void wipe(int node) throws IOException {
         Files.walkFileTree(home(node).resolve("store"), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
@@ -259,7 +259,7 @@ final class TestingProcessCluster implements AutoCloseable {
      * {@link #assertAcknowledged} repeat a failed command inside, so it must be safe to repeat. Fails unless a node is down,
      * paused or unhealthy.
      */
-    void duringFault(ThrowingRunnable steps) {
+    public void duringFault(ThrowingRunnable steps) {
         faultInjected = true;
         try {
             assertThat(hasFault())
@@ -299,7 +299,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Connects in this process, as user {@code a}, {@code b} or {@code sys}. */
-    TestingClient connect(int node, String user) throws IOException, InterruptedException {
+    public TestingClient connect(int node, String user) throws IOException, InterruptedException {
         Options.Builder options = Options.builder()
                 .server("nats://127.0.0.1:" + clients.get(node))
                 .ignoreDiscoveredServers()
@@ -332,7 +332,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Pushes an account's claims once, and waits until every running node has confirmed them. */
-    void push(String jwt) throws IOException, InterruptedException {
+    public void push(String jwt) throws IOException, InterruptedException {
         try (TestingClient system = connect(0, "sys")) {
             Subscription answers = system.nats().subscribe(system.nats().createInbox());
             system.nats().publish("$SYS.REQ.CLAIMS.UPDATE", answers.getSubject(), TestingSites.bytes(jwt));
@@ -347,12 +347,12 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Runs a command once as user {@code a}. */
-    Output user(int node, String... arguments) {
+    public Output user(int node, String... arguments) {
         return run("a", ANSWER, node, arguments);
     }
 
     /** Runs a command once in the system account. */
-    Output system(int node, String... arguments) {
+    public Output system(int node, String... arguments) {
         return run("sys", ATTEMPT, node, arguments);
     }
 
@@ -385,30 +385,30 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Runs a command that must end well, and returns what it printed. */
-    String succeed(int node, String... arguments) {
+    public String succeed(int node, String... arguments) {
         return send(String.join(" ", arguments), () -> run("a", timeout(), node, arguments), out -> out.code() == 0)
                 .text();
     }
 
     /** Polls a command that changes nothing until it shows all of these. */
-    void awaitShown(int node, List<String> texts, String... arguments) {
+    public void awaitShown(int node, List<String> texts, String... arguments) {
         polling(String.join(" ", arguments))
                 .untilAsserted(() ->
                         assertThat(run("a", ATTEMPT, node, arguments).text()).contains(texts));
     }
 
     /** The system account's answer to a request of the API. */
-    JsonNode ask(int node, String subject, String body) {
+    public JsonNode ask(int node, String subject, String body) {
         return request(node, "sys", "$JS.API." + subject, null, body, ANSWER);
     }
 
     /** What is known of a stream now: nothing when there is no answer in time. */
-    JsonNode info(int node, String stream) {
+    public JsonNode info(int node, String stream) {
         return read(node, "STREAM.INFO." + stream);
     }
 
     /** A read of the API, for polling: nothing while the node does not listen or answer. */
-    JsonNode read(int node, String subject) {
+    public JsonNode read(int node, String subject) {
         try {
             return request(node, "a", "$JS.API." + subject, null, "", ATTEMPT);
         } catch (UncheckedIOException e) {
@@ -417,7 +417,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Waits until a stream has so many messages, as everybody sees them. */
-    void awaitMessages(int node, String stream, long messages) {
+    public void awaitMessages(int node, String stream, long messages) {
         polling("messages of " + stream)
                 .untilAsserted(() -> assertThat(
                                 info(node, stream).at("/state/messages").asLong(-1))
@@ -425,7 +425,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Waits for an answer that says how many messages a stream has. */
-    long messages(int node, String stream) {
+    public long messages(int node, String stream) {
         long[] found = {-1};
         polling("the state of " + stream).until(() -> {
             found[0] = info(node, stream).at("/state/messages").asLong(-1);
@@ -435,12 +435,12 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** The name of a stream's leader, once it has one. */
-    String awaitLeader(int node, String stream) {
+    public String awaitLeader(int node, String stream) {
         return awaitShownAt(node, stream, "/cluster/leader");
     }
 
     /** A text in what is known of a stream, once it is there. */
-    String awaitShownAt(int node, String stream, String pointer) {
+    public String awaitShownAt(int node, String stream, String pointer) {
         String[] found = new String[1];
         polling(pointer + " of " + stream).until(() -> {
             found[0] = info(node, stream).at(pointer).asText("");
@@ -449,12 +449,12 @@ final class TestingProcessCluster implements AutoCloseable {
         return found[0];
     }
 
-    String leader(int node, String stream) {
+    public String leader(int node, String stream) {
         return info(node, stream).path("cluster").path("leader").asText("");
     }
 
     /** The nodes that have a replica. */
-    Set<String> replicas(int node, String stream) {
+    public Set<String> replicas(int node, String stream) {
         JsonNode cluster = info(node, stream).path("cluster");
         Set<String> names = new HashSet<>();
         names.add(cluster.path("leader").asText());
@@ -463,7 +463,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Waits until a stream has a leader and so many replicas, all of them current. */
-    void awaitWhole(int node, String stream, int replicas) {
+    public void awaitWhole(int node, String stream, int replicas) {
         JsonNode[] last = new JsonNode[1];
         polling("replicas of " + stream).until(() -> {
             last[0] = info(node, stream).path("cluster");
@@ -482,7 +482,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Publishes a message that must be acknowledged, and returns its sequence. */
-    long assertAcknowledged(String what, int node, String subject, String payload) {
+    public long assertAcknowledged(String what, int node, String subject, String payload) {
         return send(what, () -> offer(node, subject, payload, timeout()), TestingProcessCluster::isAcknowledgement)
                 .get("seq")
                 .asLong();
@@ -493,7 +493,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Publishes again and again for so long. The nodes must accept the client, and nobody may acknowledge. */
-    void assertRefused(Duration time, String subject, int... asked) {
+    public void assertRefused(Duration time, String subject, int... asked) {
         polling("no acknowledgement").during(time).until(() -> {
             for (int node : asked) {
                 assertThat(isAcknowledgement(offer(node, subject, "never", REFUSAL)))
@@ -505,7 +505,7 @@ final class TestingProcessCluster implements AutoCloseable {
     }
 
     /** Publishes so many messages. They have ids, so a repetition during a fault stores nothing twice. */
-    void publish(int node, String subject, int count) {
+    public void publish(int node, String subject, int count) {
         succeed(
                 node,
                 "publish",

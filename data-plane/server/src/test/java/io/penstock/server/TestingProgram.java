@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /** The two servers on which a test proves the same behaviour. */
-enum TestingProgram {
+public enum TestingProgram {
     OURS,
     REFERENCE;
 
@@ -18,7 +18,7 @@ enum TestingProgram {
     private static final String COMMON = "listen: \"127.0.0.1:-1\"\n";
 
     /** Starts the server with this configuration, and waits until it listens. */
-    TestingNodeProcess start(Path directory, String configuration) throws IOException {
+    public TestingNodeProcess start(Path directory, String configuration) throws IOException {
         String file = write(directory, configuration).toString();
         TestingNodeProcess node = TestingNodeProcess.start(executable(), directory, "-c", file);
         node.ports();
@@ -26,7 +26,7 @@ enum TestingProgram {
     }
 
     /** Runs {@code -t}; both outputs are in {@code errors}. */
-    Outcome check(Path directory, String configuration) throws IOException {
+    public Outcome check(Path directory, String configuration) throws IOException {
         Path file = Files.writeString(directory.resolve("check.conf"), configuration);
         Outcome outcome = ServerProcess.run(executable(), directory, "-t", "-c", file.toString());
         return new Outcome(outcome.code(), "", outcome.out() + outcome.errors());
@@ -37,7 +37,7 @@ enum TestingProgram {
     }
 
     /** Replaces the configuration of a node that runs in this directory; the result is what the reload logged. */
-    static String reload(TestingNodeProcess node, Path directory, String configuration)
+    public static String reload(TestingNodeProcess node, Path directory, String configuration)
             throws IOException, InterruptedException {
         write(directory, configuration);
         int before = node.log().length();

@@ -19,29 +19,30 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** The servers, relays and clients of one test of leaf links, closed together. */
-final class TestingSites implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+public final class TestingSites implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final Path directory;
     private final ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
 
-    TestingSites(Path directory) {
+    public TestingSites(Path directory) {
         this.directory = directory;
     }
 
-    <T extends AutoCloseable> T keep(T resource) {
+    public <T extends AutoCloseable> T keep(T resource) {
         opened.push(resource);
         return resource;
     }
 
     /** Starts a server of this name; its store folder is {@code @STORE@}. */
-    TestingNodeProcess start(TestingProgram program, String name, String configuration) throws IOException {
+    public TestingNodeProcess start(TestingProgram program, String name, String configuration) throws IOException {
         return keep(program.start(directory.resolve(name), complete(name, configuration)));
     }
 
-    void reload(TestingNodeProcess node, String name, String configuration) throws IOException, InterruptedException {
+    public void reload(TestingNodeProcess node, String name, String configuration)
+            throws IOException, InterruptedException {
         assertThat(TestingProgram.reload(node, directory.resolve(name), complete(name, configuration)))
                 .contains("Reloaded server configuration");
     }
@@ -53,23 +54,24 @@ final class TestingSites implements AutoCloseable {
     }
 
     /** @param user whose password is {@code p}; null for none */
-    Connection connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
+    public Connection connect(TestingNodeProcess node, String user) throws IOException, InterruptedException {
         Options.Builder options = Options.builder();
         return connect(node, user == null ? options : options.userInfo(user, "p"));
     }
 
-    Connection connect(TestingNodeProcess node, Options.Builder options) throws IOException, InterruptedException {
+    public Connection connect(TestingNodeProcess node, Options.Builder options)
+            throws IOException, InterruptedException {
         return keep(Nats.connect(options.server("nats://127.0.0.1:" + node.port("nats"))
                 .connectionTimeout(PATIENCE)
                 .noReconnect()
                 .build()));
     }
 
-    static void await(String what, Callable<Boolean> condition) {
+    public static void await(String what, Callable<Boolean> condition) {
         polling(what).until(condition);
     }
 
-    static ConditionFactory polling(String what) {
+    public static ConditionFactory polling(String what) {
         return Awaitility.await(what)
                 .atMost(PATIENCE)
                 .pollInSameThread()
@@ -78,12 +80,12 @@ final class TestingSites implements AutoCloseable {
                 .pollInterval(TestingClient.BACKOFF);
     }
 
-    static void awaitLinks(TestingNodeProcess node, int count) {
+    public static void awaitLinks(TestingNodeProcess node, int count) {
         await(count + " links", () -> node.json("leafz").path("leafnodes").asInt() == count);
     }
 
     /** Returns when what {@code to} has subscribed to so far is known at {@code from}, and what that has sent has arrived. */
-    static void settle(Connection from, Connection to) throws Exception {
+    public static void settle(Connection from, Connection to) throws Exception {
         // A new link announces the existing subscriptions in any order, so only the second probe follows them all.
         probe(from, to);
         probe(from, to);
@@ -100,7 +102,7 @@ final class TestingSites implements AutoCloseable {
     }
 
     /** The bodies that have arrived so far. */
-    static List<String> received(Subscription subscription) throws InterruptedException {
+    public static List<String> received(Subscription subscription) throws InterruptedException {
         List<String> bodies = new ArrayList<>();
         while (subscription.getPendingMessageCount() > 0) {
             bodies.add(new String(subscription.nextMessage(PATIENCE).getData(), StandardCharsets.UTF_8));
@@ -108,7 +110,7 @@ final class TestingSites implements AutoCloseable {
         return bodies;
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Reads the usage stream, and adds it up as billing does: the last values of each boot and account. */
-final class TestingUsage implements AutoCloseable {
+public final class TestingUsage implements AutoCloseable {
     /** For reads that are polled: while a leader is missing, nobody answers. */
     private static final JetStreamOptions ATTEMPT =
             JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(5)).build();
@@ -35,12 +35,12 @@ final class TestingUsage implements AutoCloseable {
     private long read;
 
     /** @param user a user of the metering account */
-    TestingUsage(Options.Builder user) throws IOException, InterruptedException {
+    public TestingUsage(Options.Builder user) throws IOException, InterruptedException {
         connection = Nats.connect(user.build());
     }
 
     /** A client whose password is its name. */
-    static Options.Builder client(String url, String user) {
+    public static Options.Builder client(String url, String user) {
         return new Options.Builder()
                 .server(url)
                 .userInfo(user, user)
@@ -48,12 +48,12 @@ final class TestingUsage implements AutoCloseable {
                 .errorListener(new ErrorListener() {});
     }
 
-    static Options.Builder client(TestingNodeProcess node, String user) throws IOException {
+    public static Options.Builder client(TestingNodeProcess node, String user) throws IOException {
         return client("nats://127.0.0.1:" + node.port("nats"), user);
     }
 
     /** Repeats until nothing is thrown: a stream may be missing or without a leader. */
-    static void eventually(ThrowingRunnable check) {
+    public static void eventually(ThrowingRunnable check) {
         Awaitility.await()
                 .atMost(TestingProcessCluster.PATIENCE)
                 .pollInSameThread()
@@ -66,16 +66,16 @@ final class TestingUsage implements AutoCloseable {
                 });
     }
 
-    JetStreamManagement streams() throws IOException {
+    public JetStreamManagement streams() throws IOException {
         return connection.jetStreamManagement(ATTEMPT);
     }
 
-    StreamInfo info() throws IOException, JetStreamApiException {
+    public StreamInfo info() throws IOException, JetStreamApiException {
         return streams().getStreamInfo("USAGE");
     }
 
     /** All reports so far. */
-    List<JsonNode> reports() throws IOException, JetStreamApiException {
+    public List<JsonNode> reports() throws IOException, JetStreamApiException {
         long last = info().getStreamState().getLastSequence();
         while (read < last) {
             MessageInfo message = streams().getMessage("USAGE", read + 1);
@@ -90,7 +90,7 @@ final class TestingUsage implements AutoCloseable {
     }
 
     /** The last line of an account for each boot and each restart of its counters. */
-    List<JsonNode> latest(String account) throws IOException, JetStreamApiException {
+    public List<JsonNode> latest(String account) throws IOException, JetStreamApiException {
         Map<String, JsonNode> lines = new HashMap<>();
         for (JsonNode report : reports()) {
             for (JsonNode line : report.get("accounts")) {
@@ -102,13 +102,13 @@ final class TestingUsage implements AutoCloseable {
         return List.copyOf(lines.values());
     }
 
-    long total(String account, String field) throws IOException, JetStreamApiException {
+    public long total(String account, String field) throws IOException, JetStreamApiException {
         return latest(account).stream()
                 .mapToLong(line -> line.path(field).asLong())
                 .sum();
     }
 
-    void await(String account, String field, long expected) {
+    public void await(String account, String field, long expected) {
         eventually(() -> assertThat(total(account, field)).as(field).isEqualTo(expected));
     }
 

@@ -10,19 +10,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** A WebSocket client that writes any bytes it is told to. Texts are bytes, one for each char. */
-final class TestingWebSocket implements AutoCloseable {
-    static final int BINARY = 0x82;
+public final class TestingWebSocket implements AutoCloseable {
+    public static final int BINARY = 0x82;
     private static final byte[] MASK = {0x12, (byte) 0xb4, 0x56, (byte) 0xf8};
 
     private final Socket socket;
     private final DataInputStream in;
     private final String answer;
 
-    TestingWebSocket(int port, String target, String... headers) throws IOException {
+    public TestingWebSocket(int port, String target, String... headers) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port), target, headers);
     }
 
-    TestingWebSocket(Socket socket, String target, String... headers) throws IOException {
+    public TestingWebSocket(Socket socket, String target, String... headers) throws IOException {
         this.socket = socket;
         socket.setSoTimeout(90_000);
         in = new DataInputStream(socket.getInputStream());
@@ -41,16 +41,16 @@ final class TestingWebSocket implements AutoCloseable {
     }
 
     /** The status line and headers of the answer to the upgrade. */
-    String answer() {
+    public String answer() {
         return answer;
     }
 
-    void raw(String bytes) throws IOException {
+    public void raw(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Sends a masked frame that begins with this byte. */
-    void frame(int first, String text) throws IOException {
+    public void frame(int first, String text) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(text.length() + 14).put((byte) first);
         if (text.length() < 126) {
             frame.put((byte) (0x80 | text.length()));
@@ -70,7 +70,7 @@ final class TestingWebSocket implements AutoCloseable {
      * What the server sends up to this text or its close frame. A close frame reads {@code [1000 reason]}, a pong
      * {@code [pong payload]}, the end of the stream {@code [end]}. Compressed frames are left out.
      */
-    String until(String wanted) throws IOException {
+    public String until(String wanted) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         String text = "";
         boolean open = true;

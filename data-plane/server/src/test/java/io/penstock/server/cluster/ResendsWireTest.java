@@ -1,0 +1,278 @@
+package io.penstock.server.cluster;
+
+import static io.penstock.server.TestingClient.PATIENCE;
+import static io.penstock.server.TestingClient.numbers;
+import static io.penstock.server.TestingSites.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import io.penstock.server.TestingClient;
+import io.penstock.server.TestingProcessCluster;
+import io.penstock.server.TestingProgram;
+import io.penstock.server.TestingSites;
+import io.penstock.testkit.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Publishes of batches, short connections, edge sites and other accounts, while a stream's leader pauses or dies. */
+@Tag("wire")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ResendsWireTest {
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+
+    private final List<Integer> leafPorts = FreePorts.take(3);
+    private TestingProcessCluster nodes;
+
+    @BeforeAll
+    void form(@TempDir Path directory) throws Exception {
+        nodes = new TestingProcessCluster(directory, 3, null, null);
+        nodes.accounts("""
+                accounts {
+                  $SYS { users: [ { user: sys, password: sys } ] }
+                  A {
+                    jetstream: enabled, users: [ { user: a, password: a } ]
+                    imports: [ { stream: { account: B, subject: "out.>" }, prefix: "from" } ]
+                  }
+                  B { jetstream: enabled, users: [ { user: b, password: b } ], exports: [ { stream: "out.>" } ] }
+                }
+                no_auth_user: a
+                """);
+        for (int node = 0; node < 3; node++) {
+            start(node);
+        }
+        nodes.awaitReady();
+    }
+
+    private void start(int node) throws Exception {
+        nodes.configure("leafnodes { listen: \"127.0.0.1:%d\", no_advertise: true, authorization { timeout: 5 } }"
+                .formatted(leafPorts.get(node)));
+        nodes.start(node);
+    }
+
+    @AfterAll
+    void stop() {
+        nodes.close();
+    }
+
+    /** Returns the node that leads the new stream. */
+    private int create(String stream, String settings) throws Exception {
+        try (TestingClient client = connect(0, "a")) {
+            client.stream(stream, "'num_replicas':3," + settings);
+        }
+        nodes.awaitWhole(0, stream, 3);
+        return Integer.parseInt(nodes.awaitLeader(0, stream).substring(1));
+    }
+
+    private TestingClient connect(int node, String user) throws Exception {
+        return TestingClient.connect(nodes.node(node % 3), user);
+    }
+
+    private static void pace(int first, int last, IntConsumer publish) throws InterruptedException {
+        for (int number = first; number <= last; number++) {
+            publish.accept(number);
+            TimeUnit.MILLISECONDS.sleep(10); // tidy: allowed, paces the load
+        }
+    }
+
+    /** Runs a load, and kills the leader while some publishes are under way. */
+    private void killDuring(int leader, int messages, IntConsumer publish) throws Exception {
+        pace(1, 20, publish);
+        nodes.node(leader).signal("STOP");
+        pace(21, 30, publish);
+        nodes.node(leader).kill();
+        pace(31, messages, publish);
+        nodes.node(leader).awaitExit();
+        start(leader);
+        nodes.awaitReady();
+    }
+
+    private static void assertStored(TestingClient client, String stream, int messages) throws Exception {
+        client.awaitMessages(stream, messages);
+        assertThat(client.texts(stream, messages)).isEqualTo(numbers(1, messages));
+    }
+
+    @Test
+    void aBatchStaysBehindAnEarlierPublishWhileTheMajorityPauses() throws Exception {
+        int leader = create("BATCH", "'allow_atomic':true");
+        Headers batch = new Headers()
+                .put("Nats-Batch-Id", "b")
+                .put("Nats-Batch-Sequence", "1")
+                .put("Nats-Batch-Commit", "1");
+        try (TestingClient client = connect(leader + 1, "a")) {
+            nodes.node((leader + 2) % 3).signal("STOP");
+            nodes.node(leader).signal("STOP");
+            try {
+                client.nats().publish("BATCH", bytes("1"));
+                client.nats().publish("BATCH", batch, bytes("2"));
+                pace(1, 180, _ -> {});
+            } finally {
+                nodes.node(leader).signal("CONT");
+                nodes.node((leader + 2) % 3).signal("CONT");
+            }
+
+            assertStored(client, "BATCH", 2);
+        }
+    }
+
+    @Test
+    void connectionsThatFollowEachOtherKeepTheirOrder() throws Exception {
+        int leader = create("TURNS", "'storage':'file'");
+        try (TestingClient client = connect(leader + 1, "a")) {
+            nodes.node(leader).signal("STOP");
+            try {
+                for (String text : numbers(1, 12)) {
+                    try (TestingClient brief = connect(leader + 1, "a")) {
+                        brief.nats().publish("TURNS", bytes(text));
+                        brief.nats().flush(PATIENCE);
+                    }
+                }
+                TestingClient.eventually()
+                        .until(() -> client.attempt("STREAM.INFO.TURNS").has("state"));
+            } finally {
+                nodes.node(leader).signal("CONT");
+            }
+
+            assertStored(client, "TURNS", 12);
+        }
+    }
+
+    @Test
+    void anEdgePublisherGetsEveryAckWhenTheLeaderDies(@TempDir Path directory) throws Exception {
+        int leader = create("EDGE", "'subjects':['edge.>']");
+        try (TestingSites sites = new TestingSites(directory);
+                TestingClient client = connect(leader + 1, "a")) {
+            String remote = "leafnodes { remotes: [{url: \"nats://a:a@127.0.0.1:%d\", first_info_timeout: 10s}] }"
+                    .formatted(leafPorts.get((leader + 1) % 3));
+            Connection edge = sites.connect(sites.start(TestingProgram.OURS, "edge", remote), (String) null);
+            TestingSites.settle(edge, client.nats());
+            List<CompletableFuture<Message>> acks = new ArrayList<>();
+
+            killDuring(leader, 200, n -> acks.add(edge.requestWithTimeout("edge.x", bytes("" + n), ANSWER)));
+
+            assertThat(acks)
+                    .map(ack -> ack.handle((answer, _) -> answer == null ? "failed" : TestingClient.text(answer))
+                            .join())
+                    .allMatch(ack -> ack.contains("\"seq\""));
+            assertStored(client, "EDGE", 200);
+
+            client.require("STREAM.DELETE.EDGE", "");
+            Subscription answers = edge.subscribe("answer");
+            TestingSites.await("no responders", () -> {
+                edge.publish("edge.x", "answer", bytes(""));
+                Message answer = answers.nextMessage(Duration.ofMillis(100));
+                return answer != null
+                        && answer.isStatusMessage()
+                        && answer.getStatus().isNoResponders();
+            });
+        }
+    }
+
+    @Test
+    void anImportingStreamStoresEachPublishOnceWhenItsLeaderDies() throws Exception {
+        int leader = create("IMPORT", "'subjects':['from.out.killed']");
+        try (TestingClient exporter = connect(leader + 1, "b");
+                TestingClient importer = connect(leader + 2, "a")) {
+            Subscription plain = importer.nats().subscribe("from.out.killed");
+            awaitImport(exporter, importer);
+
+            killDuring(leader, 200, n -> exporter.nats().publish("out.killed", bytes("" + n)));
+
+            assertStored(importer, "IMPORT", 200);
+            awaitImport(exporter, importer);
+            assertThat(TestingSites.received(plain)).isEqualTo(numbers(1, 200));
+        }
+    }
+
+    /** Creates a stream with one replica, and one with three whose leader is on another node. Returns that leader. */
+    private int createApart(String user, String origin, String destination, String target, String subject)
+            throws Exception {
+        int leader = create(target, "'subjects':['%s']".formatted(subject));
+        try (TestingClient owner = connect(0, user)) {
+            owner.stream(origin, "'republish':{'src':'%s','dest':'%s'}".formatted(origin, destination));
+            String holder = owner.require("STREAM.INFO." + origin, "")
+                    .at("/cluster/leader")
+                    .asText();
+            while (holder.equals("n" + leader)) {
+                try (TestingClient client = connect(0, "a")) {
+                    client.require("STREAM.LEADER.STEPDOWN." + target, "");
+                }
+                TestingClient.eventually()
+                        .until(() -> !nodes.awaitLeader(0, target).equals(holder));
+                nodes.awaitWhole(0, target, 3);
+                leader = Integer.parseInt(nodes.awaitLeader(0, target).substring(1));
+            }
+        }
+        return leader;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, again.own, again.own", "b, out.again, from.out.again"})
+    void aStreamStoresEachRepublishedMessageOnceWhenItsLeaderDies(String user, String destination, String subject)
+            throws Exception {
+        String origin = "ORIGIN" + user;
+        String target = "AGAIN" + user;
+        int leader = createApart(user, origin, destination, target, subject);
+        try (TestingClient publisher = connect(leader + 1, user);
+                TestingClient exporter = connect(leader + 1, "b");
+                TestingClient reader = connect(leader + 2, "a")) {
+            Subscription plain = reader.nats().subscribe(subject);
+            awaitImport(exporter, reader);
+
+            killDuring(leader, 200, n -> publisher.nats().publish(origin, bytes("" + n)));
+
+            assertStored(reader, target, 200);
+            assertThat(TestingSites.received(plain)).isEqualTo(numbers(1, 200));
+        }
+    }
+
+    /** Returns when the importer's subscriptions so far are known to the exporter's node, and its messages have arrived. */
+    private static void awaitImport(TestingClient exporter, TestingClient importer) {
+        String subject = "out.probe." + System.nanoTime();
+        Subscription probe = importer.nats().subscribe("from." + subject);
+        TestingSites.await("the import", () -> {
+            exporter.nats().publish(subject, bytes(""));
+            return probe.nextMessage(Duration.ofMillis(20)) != null;
+        });
+        probe.unsubscribe();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theStreamsOfExporterAndImporterStoreAPublishFromAnyNodeOnce(int replicas) throws Exception {
+        String name = "BOTH" + replicas;
+        try (TestingClient importer = connect(0, "a");
+                TestingClient owner = connect(0, "b")) {
+            importer.stream(name, "'num_replicas':%d,'subjects':['from.out.%s']".formatted(replicas, name));
+            owner.stream(name, "'num_replicas':3,'subjects':['out.%s']".formatted(name));
+            nodes.awaitWhole(0, name, replicas);
+            for (int node = 0; node < 3; node++) {
+                try (TestingClient exporter = connect(node, "b");
+                        TestingClient reader = connect(node, "a")) {
+                    exporter.awaitMessages(name, 10L * node);
+                    reader.awaitMessages(name, 10L * node);
+                    exporter.publish("out." + name, 10 * node + 1, 10 * node + 10);
+                }
+            }
+
+            assertStored(importer, name, 30);
+            assertStored(owner, name, 30);
+        }
+    }
+}
