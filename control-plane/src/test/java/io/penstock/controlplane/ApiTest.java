@@ -14,9 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
 /** Base of tests that call the running application. */
-abstract class ApiTest {
+public abstract class ApiTest {
     @TestHTTPResource("/")
-    URI base;
+    public URI base;
 
     @AfterEach
     void aRealNodeLoggedNoError() {
@@ -26,11 +26,11 @@ abstract class ApiTest {
     }
 
     /** Looked up and not injected: with another profile the bean is not there, and its test does not run. */
-    static <T> T bean(Class<T> type) {
+    public static <T> T bean(Class<T> type) {
         return CDI.current().select(type).get();
     }
 
-    static Mail mail(String email, int count) {
+    public static Mail mail(String email, int count) {
         return Await.until(Duration.ofSeconds(60), () -> {
             List<Mail> mails = bean(MockMailbox.class).getMailsSentTo(email);
             return mails.size() >= count ? mails.get(count - 1) : null;
@@ -38,7 +38,7 @@ abstract class ApiTest {
     }
 
     /** Waits for a mail whose subject contains this. */
-    static Mail mailAbout(String email, String subject) {
+    public static Mail mailAbout(String email, String subject) {
         return Await.until(
                 Duration.ofSeconds(60),
                 () -> List.copyOf(bean(MockMailbox.class).getMailsSentTo(email)).stream()

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Base of tests that run with billing configured. */
-abstract class PlanTest extends ApiTest {
-    static final long GIB = 1L << 30;
+public abstract class PlanTest extends ApiTest {
+    public static final long GIB = 1L << 30;
 
-    final TestingBilling billing = bean(TestingBilling.class);
-    final EntitlementFeed feed = bean(EntitlementFeed.class);
-    TestingPlans plans;
+    public final TestingBilling billing = bean(TestingBilling.class);
+    public final EntitlementFeed feed = bean(EntitlementFeed.class);
+    public TestingPlans plans;
 
     @BeforeEach
     void configureBilling() {
@@ -36,11 +36,11 @@ abstract class PlanTest extends ApiTest {
         PostgresResource.force("update entitlement_feed set position = 0, default_plan = null, compared_at = null");
     }
 
-    static JsonNode limits(Tenant tenant) {
+    public static JsonNode limits(Tenant tenant) {
         return tenant.api().get("/v1/orgs/" + tenant.org() + "/limits").body();
     }
 
-    static JsonNode limit(Tenant tenant, String name) {
+    public static JsonNode limit(Tenant tenant, String name) {
         return limits(tenant)
                 .path("limits")
                 .valueStream()
@@ -49,47 +49,47 @@ abstract class PlanTest extends ApiTest {
                 .orElseThrow();
     }
 
-    static long used(Tenant tenant, String name) {
+    public static long used(Tenant tenant, String name) {
         return limit(tenant, name).path("used").asLong();
     }
 
-    static void awaitUsed(Tenant tenant, String name, long amount) {
+    public static void awaitUsed(Tenant tenant, String name, long amount) {
         await(() -> used(tenant, name) == amount);
     }
 
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         Await.until(Duration.ofSeconds(60), () -> condition.getAsBoolean() ? true : null);
     }
 
-    static Answer createAccount(Tenant tenant, String name, Map<String, ?> limits) {
+    public static Answer createAccount(Tenant tenant, String name, Map<String, ?> limits) {
         return tenant.api()
                 .post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", name, "limits", limits));
     }
 
-    static Answer setLimits(Tenant tenant, String account, Map<String, ?> limits) {
+    public static Answer setLimits(Tenant tenant, String account, Map<String, ?> limits) {
         return tenant.api().patch("/v1/accounts/" + account, Map.of("limits", limits));
     }
 
-    static Map<String, ?> storage(long bytes) {
+    public static Map<String, ?> storage(long bytes) {
         return Map.of("jetstream", Map.of("storage_bytes", bytes));
     }
 
-    static Answer succeeded(Answer answer) {
+    public static Answer succeeded(Answer answer) {
         assertThat(answer.status()).as(String.valueOf(answer.body())).isBetween(200, 299);
         return answer;
     }
 
-    static void assertExceeds(Answer answer, String limit) {
+    public static void assertExceeds(Answer answer, String limit) {
         assertThat(answer.code()).as(String.valueOf(answer.body())).isEqualTo("plan_limit_exceeded");
         assertThat(answer.text("params.limit")).isEqualTo(limit);
     }
 
-    void restrict(Tenant tenant, String state, String restriction, String reason) {
+    public void restrict(Tenant tenant, String state, String restriction, String reason) {
         plans.standing(tenant.org(), state, restriction, reason);
         feed.refresh(tenant.org());
     }
 
-    void allow(Tenant tenant, String limit, long value) {
+    public void allow(Tenant tenant, String limit, long value) {
         plans.limit(tenant.org(), limit, value);
         feed.refresh(tenant.org());
     }
