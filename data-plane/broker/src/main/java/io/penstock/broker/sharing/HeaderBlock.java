@@ -1,22 +1,23 @@
 package io.penstock.broker.sharing;
 
 import io.penstock.protocol.Subjects;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Edits header blocks: {@code NATS/1.0}, lines of {@code Name: value}, an empty line. */
+/** Edits header blocks: {@code NATS/1.0}, lines of {@code Name: value}, an empty line. Names are ASCII. */
 public final class HeaderBlock {
-    private static final String VERSION = "NATS/1.0";
-    private static final String END = "\r\n";
+    private static final byte[] VERSION = bytes("NATS/1.0");
+    private static final byte[] END = bytes("\r\n");
 
     private HeaderBlock() {}
 
     /** The first value of a header, or null. */
     public static String first(byte[] block, String name) {
-        String text = new String(block, StandardCharsets.ISO_8859_1);
         // The first line is the version, whatever a client wrote there; `with` does not replace it.
-        for (int at = lineEnd(text, 0) + END.length(); at < text.length(); at = lineEnd(text, at) + END.length()) {
-            if (isNamed(text, at, name)) {
-                return text.substring(at + name.length() + 1, lineEnd(text, at)).strip();
+        for (int at = lineEnd(block, 0) + END.length; at < block.length; at = lineEnd(block, at) + END.length) {
+            if (isNamed(block, at, name)) {
+                int from = at + name.length() + 1;
+                return new String(block, from, lineEnd(block, at) - from, StandardCharsets.ISO_8859_1).strip();
             }
         }
         return null;
@@ -24,29 +25,58 @@ public final class HeaderBlock {
 
     /** The block with one header set, whatever it said under that name before; a null value removes the header. */
     public static byte[] with(byte[] block, String name, String value) {
-        String text = new String(block, StandardCharsets.ISO_8859_1);
-        StringBuilder out = new StringBuilder(block.length + name.length() + 128);
-        int end = lineEnd(text, 0);
-        out.append(end == 0 ? VERSION : text.substring(0, end)).append(END);
-        for (int at = end + END.length(); at < text.length(); at = end + END.length()) {
-            end = lineEnd(text, at);
-            if (end > at && !isNamed(text, at, name)) {
-                out.append(text, at, end).append(END);
+        byte[] added = bytes(value == null ? "" : name + ": " + Subjects.fromUtf8(value) + "\r\n");
+        ByteArrayOutputStream out = new ByteArrayOutputStream(VERSION.length + block.length + added.length + 4);
+        int end = lineEnd(block, 0);
+        if (end == 0) {
+            out.writeBytes(VERSION);
+        }
+        // A block may have 65,000 lines, so the lines that stay are copied in runs. A run starts with a line's end.
+        int runStart = 0;
+        int runEnd = end;
+        for (int at = end + END.length; at < block.length; at = end + END.length) {
+            end = lineEnd(block, at);
+            if (end == at || isNamed(block, at, name)) {
+                out.write(block, runStart, runEnd - runStart);
+                runStart = end;
             }
+            runEnd = end;
         }
-        if (value != null) {
-            out.append(name).append(": ").append(Subjects.fromUtf8(value)).append(END);
-        }
-        return out.append(END).toString().getBytes(StandardCharsets.ISO_8859_1);
+        out.write(block, runStart, runEnd - runStart);
+        out.writeBytes(END);
+        out.writeBytes(added);
+        out.writeBytes(END);
+        return out.toByteArray();
     }
 
     // Case is not told apart: a responder might read a forged spelling of the name.
-    private static boolean isNamed(String text, int line, String name) {
-        return text.startsWith(":", line + name.length()) && text.regionMatches(true, line, name, 0, name.length());
+    private static boolean isNamed(byte[] block, int line, String name) {
+        int colon = line + name.length();
+        if (colon >= block.length || block[colon] != ':') {
+            return false;
+        }
+        for (int i = 0; i < name.length(); i++) {
+            if (lower(block[line + i]) != lower(name.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private static int lineEnd(String text, int from) {
-        int end = text.indexOf(END, from);
-        return end < 0 ? text.length() : end;
+    private static int lower(int letter) {
+        return letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter;
+    }
+
+    private static int lineEnd(byte[] block, int from) {
+        for (int at = from; at < block.length - 1; at++) {
+            if (block[at] == '\r' && block[at + 1] == '\n') {
+                return at;
+            }
+        }
+        return block.length;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 }

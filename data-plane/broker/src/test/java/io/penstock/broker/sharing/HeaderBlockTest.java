@@ -28,6 +28,14 @@ class HeaderBlockTest {
     }
 
     @Test
+    void repairsABlockWithEmptyLinesOrNoEnd() {
+        byte[] block = bytes("\r\nA: 1\r\n\r\nx: forged\r\nB: 2");
+
+        assertThat(text(HeaderBlock.with(block, "X", "y"))).isEqualTo("NATS/1.0\r\nA: 1\r\nB: 2\r\nX: y\r\n\r\n");
+        assertThat(text(HeaderBlock.with(block, "B", null))).isEqualTo("NATS/1.0\r\nA: 1\r\nx: forged\r\n\r\n");
+    }
+
+    @Test
     void readsTheFirstValue() {
         assertThat(HeaderBlock.first(bytes("NATS/1.0\r\nA: 1\r\nA: 2\r\n\r\n"), "A"))
                 .isEqualTo("1");
