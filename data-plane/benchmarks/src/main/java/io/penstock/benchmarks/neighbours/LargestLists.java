@@ -149,9 +149,9 @@ final class LargestLists {
     private static String otherLists(Disturbances on) throws IOException, InterruptedException {
         ObjectNode config =
                 object().put("durable_name", "c").put("ack_policy", "explicit").put("priority_policy", "overflow");
-        IntStream.range(0, 10_000)
+        IntStream.range(0, 1_000)
                 .forEach(_ -> config.withArrayProperty("backoff").add(1_000_000_000L));
-        IntStream.range(0, 4_096)
+        IntStream.range(0, 1_024)
                 .forEach(n -> config.withObjectProperty("metadata").put("key" + n, "value"));
         on.tenant().ask("CONSUMER.CREATE.work.c", request("work", with(config, "priority_groups", 256, n -> "g" + n)));
         return "backoff, metadata and priority groups";

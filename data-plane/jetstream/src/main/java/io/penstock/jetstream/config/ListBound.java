@@ -5,9 +5,9 @@ public enum ListBound {
     FILTER_SUBJECTS(10_000, "filter subjects"),
     MULTI_LAST(10_000, "subjects"),
     SUBJECTS(4_096, "subjects"),
-    BACKOFF(10_000, "backoff values"),
+    BACKOFF(1_000, "backoff values"),
     PRIORITY_GROUPS(256, "priority groups"),
-    METADATA(4_096, "metadata keys"),
+    METADATA(1_024, "metadata keys"),
     TAGS(256, "placement tags"),
     TRANSFORMS(256, "subject transforms");
 

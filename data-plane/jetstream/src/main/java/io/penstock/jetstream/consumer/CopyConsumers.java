@@ -127,9 +127,10 @@ final class CopyConsumers {
                         .count()
                 > 1;
         String name = source.consumerName(
-                Failover.firstName(copy),
-                context.account().name(),
-                context.group().options().domain(),
+                Source.CopyId.of(
+                        Failover.firstName(copy),
+                        context.account().name(),
+                        context.group().options().domain()),
                 shared);
         ConsumerConfig.Builder config = ConsumerConfig.builder()
                 .sourcing(true)

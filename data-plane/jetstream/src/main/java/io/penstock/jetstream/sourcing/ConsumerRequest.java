@@ -34,7 +34,11 @@ final class ConsumerRequest {
     private static final Pattern TOKEN = Pattern.compile("[!-~]{0,64}");
 
     /** The stream that copies. */
-    record Target(String stream, String account, String domain) {}
+    record Target(String stream, String account, String domain, Source.CopyId id) {
+        Target(String stream, String account, String domain) {
+            this(stream, account, domain, Source.CopyId.of(stream, account, domain));
+        }
+    }
 
     /** Where a consumer begins: at a sequence, at a time, or with neither at the first message. */
     record Start(long sequence, Instant time) {}
@@ -72,7 +76,7 @@ final class ConsumerRequest {
         this.source = source;
         this.config = source.config();
         this.target = target;
-        this.name = source.consumerName(target.stream, target.account, target.domain, shared);
+        this.name = source.consumerName(target.id, shared);
         this.checkedFilters = config.external() == null || config.consumer() != null
                 ? List.of()
                 : source.filters().stream().map(Subjects::fromUtf8).toList();

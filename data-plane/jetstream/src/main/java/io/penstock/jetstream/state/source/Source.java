@@ -38,9 +38,11 @@ public final class Source {
 
     private Source(StreamSource config, boolean mirror) {
         this.config = config;
-        this.key = mirror ? MIRROR_KEY : keyOf(config);
-        this.beforeSequence = HEADER + ": " + Subjects.fromUtf8(originOf(config)) + " ";
-        this.beforeSubject = " " + Subjects.fromUtf8(mappingOf(config)) + " ";
+        String origin = originOf(config);
+        String mapping = mappingOf(config);
+        this.key = mirror ? MIRROR_KEY : keyOf(origin, mapping);
+        this.beforeSequence = HEADER + ": " + Subjects.fromUtf8(origin) + " ";
+        this.beforeSubject = " " + Subjects.fromUtf8(mapping) + " ";
         for (SubjectTransformConfig transform : config.subjectTransforms()) {
             if (!transform.dest().isEmpty()) {
                 try {
@@ -71,7 +73,11 @@ public final class Source {
 
     /** What tells a source from the stream's others: origin, filters and destinations, as in its header. */
     public static String keyOf(StreamSource config) {
-        return originOf(config) + " " + mappingOf(config);
+        return keyOf(originOf(config), mappingOf(config));
+    }
+
+    private static String keyOf(String origin, String mapping) {
+        return origin + " " + mapping;
     }
 
     private static String originOf(StreamSource config) {
@@ -123,14 +129,24 @@ public final class Source {
         return isMirror() ? 0 : beforeSequence.length() + beforeSubject.length() + 48;
     }
 
+    /** The hashes that name a copying stream's consumers. All of its sources share them. */
+    public record CopyId(String hash, String unsharedName) {
+        public static CopyId of(String stream, String account, String domain) {
+            String hash = NatsHash.of(stream + " " + account + (domain.isEmpty() ? "" : " " + domain));
+            return new CopyId(hash, "JS_SRC_" + NatsHash.of(hash));
+        }
+    }
+
     /**
      * The name of this copy's consumer on the origin.
      *
      * @param shared whether another source of the stream has an origin of the same name
      */
-    public String consumerName(String stream, String account, String domain, boolean shared) {
-        String id = NatsHash.of(stream + " " + account + (domain.isEmpty() ? "" : " " + domain));
-        return isMirror() ? "JS_MIRROR_" + id : "JS_SRC_" + NatsHash.of(shared ? id + " " + key : id);
+    public String consumerName(CopyId copy, boolean shared) {
+        if (isMirror()) {
+            return "JS_MIRROR_" + copy.hash;
+        }
+        return shared ? "JS_SRC_" + NatsHash.of(copy.hash + " " + key) : copy.unsharedName;
     }
 
     /** The subjects that the origin is asked for, as text; empty for all. */
