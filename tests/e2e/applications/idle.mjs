@@ -1,4 +1,4 @@
-// Prints what each way of nats.js receives, until all have the last letter.
+// Prints what a consumer, an ordered consumer and a bucket's watcher receive, until each has the last letter.
 import { AckPolicy, jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { connect } from './connect.mjs';

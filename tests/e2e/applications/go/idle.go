@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// idle prints what each way receives, until all have the last letter.
+// idle prints what a consumer, an ordered consumer and a bucket's watcher receive, until each has the last letter.
 func idle(nc *nats.Conn) {
 	ctx, js := context.Background(), must(jetstream.New(nc))
 	finished := make(chan struct{})

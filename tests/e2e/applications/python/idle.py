@@ -1,4 +1,4 @@
-"""Prints what each way of nats.py receives, until all have the last letter."""
+"""Prints what a consumer, an ordered consumer and a bucket's watcher receive, until each has the last letter."""
 
 import asyncio
 import sys

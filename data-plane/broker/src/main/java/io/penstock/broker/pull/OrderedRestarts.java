@@ -9,9 +9,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps the ordered consumer of nats.js 3 from stalling. At a gap or a repeat it moves its subscription from {@code PREFIX.N} to
- * {@code PREFIX.N+1}, but still counts on the pulls of the old inbox. A timeout with their rest corrects its count. Owned by the
- * client's loop.
+ * Keeps the ordered consumer of nats.js 3 from stalling. At a gap or a repeat, the client moves its subscription from
+ * {@code PREFIX.N} to {@code PREFIX.N+1}, but still expects the messages that it had pulled to the old inbox. The broker sends it
+ * a 408 status with the number of those messages and bytes, so the client subtracts them and pulls again. Owned by the client's
+ * loop.
  */
 public final class OrderedRestarts {
     /** The heap of an entry with an inbox of the usual length. */

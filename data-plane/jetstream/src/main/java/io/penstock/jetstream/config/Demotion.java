@@ -18,10 +18,11 @@ public final class Demotion {
     private Demotion() {}
 
     /**
-     * The stream keeps what belongs to its place. It takes the successor's limits, unless those have just been restored. What a
-     * mirror cannot have comes back from the cut at its next promotion.
+     * The demoted stream keeps its own name, storage, replicas and placement, and takes the successor's limits. If the
+     * successor's promotion has just restored shorter limits, the demoted stream keeps the longer of each pair. Settings that a
+     * mirror cannot have, such as subjects, are cleared. The stream's next promotion takes them from its last cut.
      *
-     * @param identity the superseded stream's
+     * @param identity the identity of the superseded stream
      */
     public static StreamConfig standby(StreamConfig own, StreamConfig successor, String identity) {
         StreamConfig model = OriginSettings.forDemotion(own, successor);

@@ -13,7 +13,7 @@ import io.nats.client.api.OrderedConsumerConfiguration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 
-/** Prints what each way of jnats receives, until all have the last letter. */
+/** Prints what a consumer, an ordered consumer and a bucket's watcher receive, until each has the last letter. */
 public final class Idle {
     private static final CountDownLatch FINISHED = new CountDownLatch(3);
 
