@@ -23,7 +23,7 @@ var Account = &engine.Kind{
 	Validate: validateAccount,
 	Plan:     planAccount,
 	Amend:    amendAccount,
-	Stalls:   accountStalls,
+	Orphans:  accountOrphans,
 	Contents: []engine.Content{
 		{Title: "Streams", Path: "/v1/accounts/{id}/streams", Field: "name"},
 		{Title: "KV buckets", Path: "/v1/accounts/{id}/kv", Field: "name"},

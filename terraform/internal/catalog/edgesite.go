@@ -19,7 +19,7 @@ var EdgeSite = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "EdgeSiteCreate", PatchSchema: "EdgeSitePatch", ObjectSchema: "EdgeSite",
 	DryRun:  true,
-	Stalls:  edgeSiteStalls,
+	Orphans: edgeSiteOrphans,
 	Example: "such as acme/prod/orders/cologne",
 	Attrs: append([]kind.Attr{
 		id("`edge_…`"),

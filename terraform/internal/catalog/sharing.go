@@ -29,7 +29,7 @@ var Export = &engine.Kind{
 	Example: "such as acme/prod/orders/order-events",
 	Shape:   flattenSync,
 	Change:  changeExport,
-	Stalls:  exportStalls,
+	Orphans: exportOrphans,
 	Dependents: []engine.Content{
 		{Title: "Shares", Path: "/v1/exports/{id}/shares", Field: "id", Only: inForce},
 	},
@@ -98,7 +98,7 @@ var StreamShare = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "StreamShareCreate", ObjectSchema: "StreamShare",
 	Example:  "such as sshr_01J…",
-	Stalls:   streamShareStalls,
+	Orphans:  streamShareOrphans,
 	Related:  []string{"stream"},
 	Shape:    shapeShare,
 	Validate: validateShare,

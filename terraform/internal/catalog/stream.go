@@ -38,7 +38,7 @@ var Stream = &engine.Kind{
 	GuardDestroy: guardStream,
 	GuardReplace: guardName,
 	Contents:     []engine.Content{consumersOf("{name}")},
-	Stalls:       storageStalls,
+	Orphans:      storageOrphans,
 	Exclusive:    engine.Exclusive{Attrs: []string{"subjects"}},
 	Frees:        freesAccount,
 	ListQuery:    url.Values{"include_buckets": {"false"}},
@@ -217,6 +217,18 @@ func planStorage(ctx context.Context, env *engine.Env, step *engine.PlanStep) er
 	warnOfLostOrigin(ctx, env, step)
 	warnOfDeleted(ctx, env, step)
 	return underCeiling(ctx, env, step)
+}
+
+// warnOfLostOrigin keeps a mirror that copies nothing any more from passing as up to date.
+func warnOfLostOrigin(ctx context.Context, env *engine.Env, step *engine.PlanStep) {
+	if step.State["mirror"] == nil || step.Plan["mirror"] == nil || env.Ready() != nil {
+		return
+	}
+	// The status is only advice, so a failure to read it does not stop the plan.
+	if status, _ := read(ctx, env, streamPath(step.State)+"/status", step.State); at(status, "mirror", "stall_reason") == "origin_recreated" {
+		step.Drift = "This mirror copies nothing, because its origin was deleted and created again. " +
+			"Delete `mirror` to promote it and keep its messages, or replace it to copy the new origin."
+	}
 }
 
 // windowFor is the duplicate window, in nanoseconds, that the server chooses for a stream's max_age.

@@ -72,8 +72,8 @@ type Kind struct {
 	Contents []Content
 	// Dependents end with the object too. Their lists may be shared, so a child does not find its parent by them.
 	Dependents []Content
-	// Stalls outlive the object but stop working.
-	Stalls []Stall
+	// Orphans outlive the object but stop working.
+	Orphans []Orphan
 	// Related lists the API's fields that it validates against other objects.
 	Related []string
 	// Exclusive subjects can be swapped between objects in one apply.

@@ -405,8 +405,8 @@ func (r *Resource) warnOfContents(ctx context.Context, state kind.Values, diagno
 		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q also deletes what it holds", r.kind.TypeName(), nameOf(state)),
 			held+onlyReferring)
 	}
-	if stalled := r.listStalls(ctx, state); stalled != "" {
-		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q stalls what depends on it", r.kind.TypeName(), nameOf(state)), stalled+unlessGoingToo)
+	if orphans := r.listOrphans(ctx, state); orphans != "" {
+		diagnostics.AddWarning(fmt.Sprintf("Destroying %s %q stalls what depends on it", r.kind.TypeName(), nameOf(state)), orphans+unlessGoingToo)
 	}
 }
 

@@ -264,7 +264,7 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	}
 	var stalled string
 	if r.mayBeUnannounced(ctx, state, req.Private) {
-		stalled = r.listStalls(ctx, state)
+		stalled = r.listOrphans(ctx, state)
 	}
 	postponed, err := r.removeInTurn(ctx, state, version(ctx, req.Private))
 	if postponed {

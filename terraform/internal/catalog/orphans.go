@@ -18,8 +18,8 @@ import (
 // mostSearchedAccounts bounds the calls that look for an account's importers.
 const mostSearchedAccounts = 200
 
-// storageStalls stop with a stream or bucket.
-var storageStalls = []engine.Stall{
+// storageOrphans stop working when a stream or bucket is deleted.
+var storageOrphans = []engine.Orphan{
 	{Title: "Mirrors, which never follow a new origin; replace or promote them", Find: inAccount("streams", func(state kind.Values, stream api.Object) bool {
 		return isLocalOrigin(stream["mirror"], state)
 	})},
@@ -39,7 +39,7 @@ var storageStalls = []engine.Stall{
 	})},
 }
 
-var accountStalls = []engine.Stall{
+var accountOrphans = []engine.Orphan{
 	{Title: "Imports of other accounts", Find: func(ctx context.Context, env *engine.Env, state kind.Values) ([]string, error) {
 		if exports, err := env.List(ctx, "/v1/accounts/{id}/exports", state, nil); len(exports) == 0 {
 			return nil, err
@@ -51,17 +51,17 @@ var accountStalls = []engine.Stall{
 	}},
 }
 
-var exportStalls = []engine.Stall{{Title: "Imports", Find: func(ctx context.Context, env *engine.Env, state kind.Values) ([]string, error) {
+var exportOrphans = []engine.Orphan{{Title: "Imports", Find: func(ctx context.Context, env *engine.Env, state kind.Values) ([]string, error) {
 	return importers(ctx, env, textOf(state, "account"), func(taken api.Object) bool {
 		return taken["type"] == state["type"] && check.SubjectsOverlap(api.Text(taken, "subject"), textOf(state, "subject"))
 	})
 }}}
 
-var streamShareStalls = []engine.Stall{{Title: "Mirrors and sources, until the stream is shared again", Find: func(ctx context.Context, env *engine.Env, state kind.Values) ([]string, error) {
+var streamShareOrphans = []engine.Orphan{{Title: "Mirrors and sources, until the stream is shared again", Find: func(ctx context.Context, env *engine.Env, state kind.Values) ([]string, error) {
 	return copiesOfShares(ctx, env, textOf(state, "account"), func(share api.Object) bool { return share["id"] == state["id"] })
 }}}
 
-var edgeSiteStalls = []engine.Stall{{Title: "Streams that copy from it", Find: inAccount("streams", func(state kind.Values, stream api.Object) bool {
+var edgeSiteOrphans = []engine.Orphan{{Title: "Streams that copy from it", Find: inAccount("streams", func(state kind.Values, stream api.Object) bool {
 	return copiesThrough(stream, state["api_prefix"])
 })}}
 
@@ -167,16 +167,4 @@ func accountsBeside(ctx context.Context, env *engine.Env, id string) ([]api.Obje
 		}
 	}
 	return all, err
-}
-
-// warnOfLostOrigin keeps a mirror that copies nothing any more from passing as up to date.
-func warnOfLostOrigin(ctx context.Context, env *engine.Env, step *engine.PlanStep) {
-	if step.State["mirror"] == nil || step.Plan["mirror"] == nil || env.Ready() != nil {
-		return
-	}
-	// The status is only advice, so a failure to read it does not stop the plan.
-	if status, _ := read(ctx, env, streamPath(step.State)+"/status", step.State); at(status, "mirror", "stall_reason") == "origin_recreated" {
-		step.Drift = "This mirror copies nothing, because its origin was deleted and created again. " +
-			"Delete `mirror` to promote it and keep its messages, or replace it to copy the new origin."
-	}
 }
