@@ -53,9 +53,11 @@ public final class Programs {
                 .orElseThrow(() -> new IllegalStateException(name + " is not installed: run ./penstock tools"));
     }
 
-    /** Finds a program on PATH or where {@code go install} puts it. */
+    /** Finds a program in the tool cache, on PATH or where {@code go install} puts it. */
     public static Optional<Path> installed(String name) {
-        return onPath(name).or(() -> executable(Path.of(System.getProperty("user.home"), "go", "bin", name)));
+        return executable(cache().resolve("tools/bin").resolve(name))
+                .or(() -> onPath(name))
+                .or(() -> executable(Path.of(System.getProperty("user.home"), "go", "bin", name)));
     }
 
     private static Path cache() {

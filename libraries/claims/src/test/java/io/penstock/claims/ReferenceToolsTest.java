@@ -33,8 +33,8 @@ class ReferenceToolsTest {
 
     @BeforeEach
     void toolsArePresent() {
-        assumeTrue(TestingNatsServer.referenceServer().isPresent(), "no nats-server on this machine");
-        assumeTrue(TestingNatsServer.commandLine().isPresent(), "no nats command-line tool on this machine");
+        assumeTrue(TestingNatsServer.referenceServer().isPresent(), "nats-server is not on PATH: see ./penstock tools");
+        assumeTrue(TestingNatsServer.commandLine().isPresent(), "nats is not on PATH: see ./penstock tools");
     }
 
     @Test

@@ -41,7 +41,7 @@ class StripeMockTest {
                 .map(folder -> Path.of(folder, "stripe-mock"))
                 .filter(Files::isExecutable)
                 .findFirst();
-        assumeTrue(program.isPresent(), "no stripe-mock on this machine");
+        assumeTrue(program.isPresent(), "stripe-mock is not on PATH: see ./penstock tools");
         List<TestingStripe.Request> requests = requestsOfTheAdapter();
         assertThat(requests.stream()
                         .map(request -> request.line().replaceAll("_[0-9a-f]{32}", ""))

@@ -10,6 +10,7 @@ import io.penstock.server.TestingCli;
 import io.penstock.server.TestingNodeProcess;
 import io.penstock.server.TestingNodeProcess.Client;
 import io.penstock.server.TestingProcessCluster;
+import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -158,8 +159,7 @@ class BackupWireTest {
     }
 
     private TestingNodeProcess reference() throws IOException {
-        Path reference = TestingProcessCluster.cli().resolveSibling("nats-server");
-        assumeThat(reference).isExecutable();
+        Path reference = Programs.reference();
         Path home = Files.createDirectories(directory.resolve("reference"));
         Path file = home.resolve("node.conf");
         Files.writeString(file, """

@@ -10,6 +10,7 @@ import io.penstock.server.TestingCli;
 import io.penstock.server.TestingNodeProcess;
 import io.penstock.server.TestingNodeProcess.Client;
 import io.penstock.server.TestingProcessCluster;
+import io.penstock.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,8 +45,7 @@ class RestoreLimitsWireTest {
         assumeThat(TestingProcessCluster.cli())
                 .as("the nats command is installed")
                 .isNotNull();
-        Path reference = TestingProcessCluster.cli().resolveSibling("nats-server");
-        assumeThat(reference).isExecutable();
+        Path reference = Programs.reference();
         Path home = Files.createDirectories(directory.resolve("ours"));
         ours = TestingNodeProcess.start(home, "-c", configuration(home).toString());
         home = Files.createDirectories(directory.resolve("theirs"));

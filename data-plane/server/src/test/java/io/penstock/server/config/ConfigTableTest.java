@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -43,7 +42,7 @@ class ConfigTableTest {
     @Tag("wire")
     @TestFactory
     Stream<DynamicTest> agreesWithARealServer() throws IOException {
-        Path server = realServer();
+        Path server = Programs.reference();
         return read().stream()
                 .filter(row -> !row.outcome().contains("is ignored:"))
                 .filter(row -> !row.name().endsWith("-stricter"))
@@ -92,10 +91,6 @@ class ConfigTableTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         return output;
-    }
-
-    private static Path realServer() {
-        return Programs.installed("nats-server").orElseGet(() -> Assumptions.abort("no nats-server to compare with"));
     }
 
     private static List<Row> read() throws IOException {

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,7 @@ public class MonitoringFieldsTest {
         ours = TestingNodeProcess.start(
                 prepare("ours"), "-c", directory.resolve("ours/server.conf").toString());
         theirs = TestingNodeProcess.start(
-                realServer(),
+                Programs.reference(),
                 prepare("theirs"),
                 "-c",
                 directory.resolve("theirs/server.conf").toString());
@@ -90,10 +89,6 @@ public class MonitoringFieldsTest {
             gone.ping();
         }
         return client;
-    }
-
-    private static Path realServer() {
-        return Programs.installed("nats-server").orElseGet(() -> Assumptions.abort("no nats-server to compare with"));
     }
 
     /**
