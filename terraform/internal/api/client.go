@@ -14,14 +14,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/go-retryablehttp"
 	"github.com/hashicorp/terraform-plugin-log/tflog"
 )
 
 // Object is a JSON object of the API; numbers are json.Number.
 type Object = map[string]any
-
-// How often a call is repeated because its own first attempt has not ended yet, a second or more apart.
-const mostHeld = 60
 
 // Longest answer that is read; pages of 500 objects stay far below.
 const maxAnswer = 64 << 20
@@ -38,10 +36,8 @@ type Config struct {
 	MaxRetries int
 	// Timeout of one attempt.
 	Timeout time.Duration
-	// Pause waits between attempts; nil sleeps.
-	Pause func(ctx context.Context, wait time.Duration) error
-	// Jitter gives numbers from 0 to 1 that spread the attempts of several processes.
-	Jitter func() float64
+	// Spread varies a wait, so that several processes do not repeat their calls together; nil adds a random time.
+	Spread func(wait time.Duration) time.Duration
 }
 
 // Client of the API; safe for concurrent use.
@@ -83,11 +79,8 @@ func New(config Config) (*Client, error) {
 	if err != nil || base.Host == "" || (base.Scheme != "http" && base.Scheme != "https") {
 		return nil, fmt.Errorf("the endpoint %q is not an http or https address such as https://api.example.com", config.Endpoint)
 	}
-	if config.Pause == nil {
-		config.Pause = sleep
-	}
-	if config.Jitter == nil {
-		config.Jitter = random
+	if config.Spread == nil {
+		config.Spread = spread
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxIdleConnsPerHost = 32
@@ -118,67 +111,41 @@ func (c *Client) Do(ctx context.Context, call Call) (*Answer, error) {
 		c.changes.Add(1)
 		defer c.changes.Add(1)
 	}
-	var body []byte
+	var body any
 	if call.Body != nil {
 		var err error
 		if body, err = json.Marshal(call.Body); err != nil {
 			return nil, fmt.Errorf("the body of %s %s cannot be written: %w", call.Method, call.Path, err)
 		}
 	}
-	held, lost := 0, false
-	for attempt := 0; ; attempt++ {
-		answer, header, err := c.once(ctx, call, body)
-		if err == nil {
-			return answer, nil
-		}
-		if problem := (*Problem)(nil); errors.As(err, &problem) {
-			problem.AfterLoss = lost
-			lost = lost || problem.Status >= http.StatusInternalServerError
-		} else {
-			lost = true
-		}
-		wait, again := c.retryAfter(err, header, attempt)
-		if again && CodeOf(err) == "idempotency_in_progress" && held < mostHeld {
-			// The call's first attempt still runs, or its server has just died: that ends soon, and is no failure to count.
-			attempt, held = attempt-1, held+1
-		}
-		if !again || attempt >= c.config.MaxRetries || ctx.Err() != nil {
-			return nil, err
-		}
-		tflog.Debug(ctx, "repeating a call", map[string]any{
-			"method": call.Method, "path": call.Path, "attempt": attempt + 1, "wait_ms": wait.Milliseconds(), "why": CodeOf(err),
-		})
-		if pauseErr := c.config.Pause(ctx, wait); pauseErr != nil {
-			return nil, err
-		}
-	}
-}
-
-func (c *Client) once(ctx context.Context, call Call, body []byte) (*Answer, http.Header, error) {
 	address := c.base.String() + call.Path
 	if len(call.Query) > 0 {
 		address += "?" + call.Query.Encode()
 	}
-	request, err := http.NewRequestWithContext(ctx, call.Method, address, bytes.NewReader(body))
+	request, err := retryablehttp.NewRequestWithContext(ctx, call.Method, address, body)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s %s cannot be asked: %w", call.Method, call.Path, err)
+		return nil, fmt.Errorf("%s %s cannot be asked: %w", call.Method, call.Path, err)
 	}
-	c.setHeaders(request, call, body != nil)
-	response, err := c.http.Do(request)
-	if err != nil {
-		return nil, nil, &lostError{call: call, cause: withoutAddress(err)}
+	c.setHeaders(request.Request, call, body != nil)
+	return c.send(call, request)
+}
+
+// outcome turns what one attempt got into an answer or an error, and closes the response.
+func outcome(ctx context.Context, call Call, response *http.Response, failure error) (*Answer, error) {
+	if failure != nil {
+		return nil, &lostError{call: call, cause: withoutAddress(failure)}
 	}
 	defer func() { _ = response.Body.Close() }()
 	content, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
-		return nil, response.Header, &lostError{call: call, cause: err}
+		return nil, &lostError{call: call, cause: err}
 	}
 	tflog.Debug(ctx, "called the API", map[string]any{
 		"method": call.Method, "path": call.Path, "status": response.StatusCode, "request_id": response.Header.Get("X-Request-Id"),
 	})
 	// A 200 without JSON is a proxy's page. It must not pass for a deletion or an empty list.
 	if response.StatusCode >= http.StatusMultipleChoices || (response.StatusCode == http.StatusOK && !json.Valid(content)) {
-		return nil, response.Header, problemOf(call.Method, call.Path, response.StatusCode, response.Header, content)
+		return nil, problemOf(call.Method, call.Path, response.StatusCode, response.Header, content)
 	}
 	answer := &Answer{
 		Status:   response.StatusCode,
@@ -186,12 +153,12 @@ func (c *Client) once(ctx context.Context, call Call, body []byte) (*Answer, htt
 		Replayed: response.Header.Get("Idempotent-Replayed") == "true",
 	}
 	if call.DiscardAnswer {
-		return answer, response.Header, nil
+		return answer, nil
 	}
 	if answer.Body, err = decodeObject(content); err != nil {
-		return nil, response.Header, fmt.Errorf("%s %s answered something that is no JSON object: %w", call.Method, call.Path, err)
+		return nil, fmt.Errorf("%s %s answered something that is no JSON object: %w", call.Method, call.Path, err)
 	}
-	return answer, response.Header, nil
+	return answer, nil
 }
 
 func (c *Client) setHeaders(request *http.Request, call Call, hasBody bool) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -21,8 +22,7 @@ func client(t *testing.T, handler http.HandlerFunc, retries int) (*Client, *[]ti
 	var waits []time.Duration
 	made, err := New(Config{
 		Endpoint: server.URL + "/", Token: "pst_sat_secret", UserAgent: "test/1", MaxRetries: retries, Timeout: time.Minute,
-		Pause:  func(_ context.Context, wait time.Duration) error { waits = append(waits, wait); return nil },
-		Jitter: func() float64 { return 0.5 },
+		Spread: func(wait time.Duration) time.Duration { waits = append(waits, wait); return 0 },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestWaitsAsLongAsTheServerAsks(t *testing.T) {
 	if _, err := c.Get(context.Background(), "/v1/x", nil); err != nil {
 		t.Fatal(err)
 	}
-	want := 3*time.Second + firstWait/2
+	want := 3 * time.Second
 	if !slices.Equal(*waits, []time.Duration{want, want}) {
 		t.Errorf("waited %v, want %v twice", *waits, want)
 	}
@@ -60,6 +60,38 @@ func TestGivesUpAfterMaxRetries(t *testing.T) {
 	_, err := c.Get(context.Background(), "/v1/x", nil)
 	if CodeOf(err) != "unavailable" || calls != 3 {
 		t.Errorf("%d calls, %v", calls, err)
+	}
+}
+
+func TestWaitingForTheFirstAttemptUsesUpNoRetry(t *testing.T) {
+	calls := 0
+	c, waits := client(t, func(w http.ResponseWriter, _ *http.Request) {
+		if calls++; calls <= 3 {
+			w.Header().Set("Retry-After", "2")
+			refuse(w, 409, "idempotency_in_progress")
+			return
+		}
+		refuse(w, 503, "unavailable")
+	}, 2)
+	_, err := c.Do(context.Background(), Call{Method: http.MethodPost, Path: "/v1/x", Key: "k"})
+	want := []time.Duration{2 * time.Second, 2 * time.Second, 2 * time.Second, firstWait, 2 * firstWait}
+	if !slices.Equal(*waits, want) || CodeOf(err) != "unavailable" || !AfterLoss(err) {
+		t.Errorf("waited %v, want %v: %v", *waits, want, err)
+	}
+}
+
+func TestAnAnswerThatBreaksOffIsAskedForAgainWithTheWholeBody(t *testing.T) {
+	var bodies []string
+	c, _ := client(t, func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if bodies = append(bodies, string(body)); len(bodies) == 1 {
+			w.Header().Set("Content-Length", "100")
+		}
+		_, _ = w.Write([]byte(`{}`))
+	}, 1)
+	_, err := c.Do(context.Background(), Call{Method: http.MethodPost, Path: "/v1/x", Body: Object{"a": 1}, Key: "k"})
+	if err != nil || !slices.Equal(bodies, []string{`{"a":1}`, `{"a":1}`}) {
+		t.Errorf("%v after %v", err, bodies)
 	}
 }
 
@@ -136,7 +168,7 @@ func TestATokenDoesNotFollowARedirect(t *testing.T) {
 }
 
 func TestErrorsHoldNoToken(t *testing.T) {
-	c, err := New(Config{Endpoint: "http://127.0.0.1:1", Token: "pst_sat_secret", Timeout: time.Second, Pause: func(context.Context, time.Duration) error { return nil }})
+	c, err := New(Config{Endpoint: "http://127.0.0.1:1", Token: "pst_sat_secret", Timeout: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"time"
+
+	"github.com/hashicorp/go-retryablehttp"
+	"github.com/hashicorp/terraform-plugin-log/tflog"
 )
 
 const (
 	firstWait = 500 * time.Millisecond
 	longWait  = 30 * time.Second
+	// How often a call is repeated because its own first attempt has not ended yet, a second or more apart.
+	mostHeld = 60
 )
 
 // lostError: the call may or may not have had its effect.
@@ -27,59 +31,54 @@ func (e *lostError) Error() string {
 
 func (e *lostError) Unwrap() error { return e.cause }
 
-// retryAfter decides whether a call is worth repeating, and when. Every POST carries an idempotency key, every change a
-// version, so that repeating a call whose answer was lost cannot do a thing twice.
-func (c *Client) retryAfter(err error, header http.Header, attempt int) (time.Duration, bool) {
-	var lost *lostError
-	var problem *Problem
-	switch {
-	case errors.As(err, &lost):
-		return c.backoff(attempt), !errors.Is(err, context.Canceled)
-	case !errors.As(err, &problem), problem.Params["billing_configured"] == false:
-		return 0, false
+// send returns the outcome of the call's last attempt.
+func (c *Client) send(call Call, request *retryablehttp.Request) (answer *Answer, err error) {
+	held, lost := 0, false
+	retrying := &retryablehttp.Client{HTTPClient: c.http, RetryMax: c.config.MaxRetries}
+	retrying.CheckRetry = func(ctx context.Context, response *http.Response, failure error) (bool, error) {
+		answer, err = outcome(ctx, call, response, failure)
+		if problem, refused := errors.AsType[*Problem](err); refused {
+			problem.AfterLoss = lost
+			lost = lost || problem.Status >= http.StatusInternalServerError
+		} else {
+			lost = true
+		}
+		if CodeOf(err) == "idempotency_in_progress" && held < mostHeld {
+			// The first attempt still runs, or its server has just died. That ends soon, so it does not count as a failure.
+			held++
+			retrying.RetryMax++
+		}
+		return ctx.Err() == nil && worthRepeating(err), nil
 	}
-	again := problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable ||
+	retrying.Backoff = func(_, _ time.Duration, attempt int, response *http.Response) time.Duration {
+		if response != nil {
+			// The API sends Retry-After also with 409, where the library would not read it.
+			response = &http.Response{StatusCode: http.StatusTooManyRequests, Header: response.Header}
+		}
+		wait := c.config.Spread(retryablehttp.DefaultBackoff(firstWait, longWait, max(0, attempt-held), response))
+		tflog.Debug(request.Context(), "repeating a call", map[string]any{
+			"method": call.Method, "path": call.Path, "attempt": attempt + 1, "wait_ms": wait.Milliseconds(), "why": CodeOf(err),
+		})
+		return wait
+	}
+	// CheckRetry has read and closed each response, and its error says more than the library's.
+	_, _ = retrying.Do(request)
+	return answer, err
+}
+
+// Every POST carries an idempotency key and every change a version, so a repeated call cannot do a thing twice.
+func worthRepeating(err error) bool {
+	problem, refused := errors.AsType[*Problem](err)
+	if !refused {
+		_, lost := errors.AsType[*lostError](err)
+		return lost
+	}
+	if problem.Params["billing_configured"] == false {
+		return false
+	}
+	return problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable ||
 		problem.Code == "idempotency_in_progress" || problem.Code == "operation_in_progress" ||
 		(problem.Status >= http.StatusInternalServerError && problem.Retryable)
-	wait := c.backoff(attempt)
-	if asked, ok := askedWait(header); ok {
-		wait = asked + time.Duration(c.config.Jitter()*float64(firstWait))
-	}
-	return wait, again
 }
 
-// Full jitter over an exponential ceiling.
-func (c *Client) backoff(attempt int) time.Duration {
-	ceiling := longWait
-	if attempt < 6 {
-		ceiling = firstWait << attempt
-	}
-	return time.Duration((0.5 + c.config.Jitter()/2) * float64(ceiling))
-}
-
-func askedWait(header http.Header) (time.Duration, bool) {
-	text := header.Get("Retry-After")
-	if text == "" {
-		return 0, false
-	}
-	if seconds, err := strconv.Atoi(text); err == nil && seconds >= 0 {
-		return time.Duration(seconds) * time.Second, true
-	}
-	if at, err := http.ParseTime(text); err == nil {
-		return max(0, time.Until(at)), true
-	}
-	return 0, false
-}
-
-func sleep(ctx context.Context, wait time.Duration) error {
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func random() float64 { return rand.Float64() }
+func spread(wait time.Duration) time.Duration { return wait + rand.N(firstWait) }

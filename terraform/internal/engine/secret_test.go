@@ -16,7 +16,7 @@ func losing(t *testing.T) (*contract.Server, *engine.Env, func(path string, body
 	t.Helper()
 	server := contract.Serve(t)
 	client, err := api.New(api.Config{Endpoint: server.URL, Token: contract.Token, Timeout: time.Minute, MaxRetries: 3,
-		Pause: func(context.Context, time.Duration) error { return nil }})
+		Spread: func(time.Duration) time.Duration { return 0 }})
 	if err != nil {
 		t.Fatal(err)
 	}
