@@ -1,7 +1,6 @@
 package io.penstock.billing.books;
 
 import static io.penstock.billing.document.Csv.text;
-import static io.penstock.billing.document.Csv.time;
 
 import io.penstock.billing.document.Csv;
 import io.penstock.billing.web.Page;
@@ -9,7 +8,6 @@ import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
@@ -72,9 +70,9 @@ public class Exports {
     /** The parts' texts make the file when joined. {@code next} asks for the following part, and is null in the last. */
     public record Part(String text, String next) {}
 
-    private record Line(String cursor, List<String> cells) {
-        Line(String cursor, String... cells) {
-            this(cursor, List.of(cells));
+    private record Line(String cursor, String text) {
+        static Line of(String cursor, Object... cells) {
+            return new Line(cursor, Csv.row(cells));
         }
     }
 
@@ -94,25 +92,25 @@ public class Exports {
             case TAX ->
                 new Page<>(books.taxes(in).stream().map(row -> tax(row, in)).toList(), null);
         };
-        StringBuilder out = new StringBuilder(after == null ? Csv.BYTE_ORDER_MARK + report.header + "\r\n" : "");
-        page.data().forEach(line -> out.append(String.join(",", line.cells())).append("\r\n"));
+        StringBuilder out = new StringBuilder(after == null ? Csv.header(report.header) : "");
+        page.data().forEach(line -> out.append(line.text()));
         return new Part(out.toString(), page.nextCursor());
     }
 
     private static Line document(ResultSet row, Selection in) throws SQLException {
-        return new Line(
+        return Line.of(
                 row.getString("id"),
                 row.getString("number"),
                 row.getString("kind").toLowerCase(Locale.ROOT),
-                time(Sql.instant(row, "issued_at")),
-                time(Sql.instant(row, "due_at")),
-                Objects.toString(row.getString("corrected"), ""),
+                Sql.instant(row, "issued_at"),
+                Sql.instant(row, "due_at"),
+                row.getString("corrected"),
                 row.getString("org_id"),
                 text(row.getString("customer_name")),
                 text(row.getString("tax_id")),
                 row.getString("country"),
                 row.getBigDecimal("tax_rate").stripTrailingZeros().toPlainString(),
-                Boolean.toString(row.getBoolean("reverse_charge")),
+                row.getBoolean("reverse_charge"),
                 in.currency(),
                 in.amount(row.getLong("net")),
                 in.amount(row.getLong("tax")),
@@ -122,12 +120,12 @@ public class Exports {
     }
 
     private static Line tax(Books.TaxRow row, Selection in) {
-        return new Line(
+        return Line.of(
                 null,
                 row.country(),
                 row.rate(),
-                Boolean.toString(row.reverseCharge()),
-                Long.toString(row.documents()),
+                row.reverseCharge(),
+                row.documents(),
                 in.currency(),
                 in.amount(row.net()),
                 in.amount(row.tax()));
@@ -135,11 +133,11 @@ public class Exports {
 
     private static Line debtor(ResultSet row, Selection in) throws SQLException {
         String orgId = row.getString("org_id");
-        return new Line(
+        return Line.of(
                 orgId,
                 orgId,
                 text(row.getString("customer_name")),
-                Boolean.toString(row.getBoolean("closed")),
+                row.getBoolean("closed"),
                 in.currency(),
                 in.amount(row.getLong("opening")),
                 in.amount(row.getLong("receivable")),
@@ -149,13 +147,13 @@ public class Exports {
 
     private static Line entry(ResultSet row, Selection in) throws SQLException {
         long amount = row.getLong("amount");
-        return new Line(
+        return Line.of(
                 row.getString("posting_id") + ":" + row.getString("account"),
-                time(Sql.instant(row, "posted_at")),
+                Sql.instant(row, "posted_at"),
                 row.getString("posting_id"),
                 row.getString("org_id"),
                 row.getString("source"),
-                Objects.toString(row.getString("number"), ""),
+                row.getString("number"),
                 text(row.getString("memo")),
                 row.getString("account").toLowerCase(Locale.ROOT),
                 in.currency(),

@@ -136,6 +136,21 @@ class RenderingTest {
     }
 
     @Test
+    void csvQuotesOnlyTextAndLeavesMissingValuesEmpty() {
+        String common = "\"INV-000007\",2027-02-01T00:00:00Z,2027-02-15T00:00:00Z,\"A\",\"PL1234567890\",\"PO-1\",EUR,";
+
+        assertThat(new String(InvoiceCsv.render(invoice("A", "EUR", 1)), StandardCharsets.UTF_8))
+                .endsWith("amount,tax,total\r\n"
+                        + common
+                        + "usage,\"Egress, part 1.\",\"egress_bytes\",2027-01-01T00:00:00Z,2027-02-01T00:00:00Z,"
+                        + "237.123456,\"GB\",100,0.09,12.34,2.84,15.18\r\n"
+                        + common
+                        + "credits_applied,\"Credit applied\",,,,,,,,-5.00,0.00,-5.00\r\n");
+        assertThat(Csv.row(Csv.text(null), Csv.text(""), END.plusMillis(1)))
+                .isEqualTo(",\"\",2027-02-01T00:00:00Z\r\n");
+    }
+
+    @Test
     void csvStartsNoCellWithAFormula() throws IOException {
         for (String name : List.of("=1+1", "+1", "-1", "@SUM(A1)", " =1", "＝1")) {
             assertThat(csv(invoice(name, "EUR", 1)).getFirst().get("customer")).isEqualTo("'" + name);
