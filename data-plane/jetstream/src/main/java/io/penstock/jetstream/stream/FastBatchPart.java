@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.text.Digits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -76,13 +77,13 @@ record FastBatchPart(String id, int flow, boolean gapsAllowed, long sequence, Op
         if (idDot < 0) {
             return INVALID;
         }
-        long sequence = number(reply, sequenceDot + 1, operationDot);
-        Operation operation = operation(number(reply, operationDot + 1, end), sequence);
+        long sequence = Digits.parse(reply, sequenceDot + 1, operationDot);
+        Operation operation = operation(Digits.parse(reply, operationDot + 1, end), sequence);
         boolean gapsAllowed = reply.startsWith(".ok.", gapsDot);
         if (operation == Operation.INVALID || !(gapsAllowed || reply.startsWith(".fail.", gapsDot))) {
             return INVALID;
         }
-        long flow = number(reply, flowDot + 1, gapsDot);
+        long flow = Digits.parse(reply, flowDot + 1, gapsDot);
         return new FastBatchPart(
                 reply.substring(idDot + 1, flowDot),
                 flow <= 0 ? DEFAULT_FLOW : (int) Math.min(flow, MAX_FLOW),
@@ -103,22 +104,6 @@ record FastBatchPart(String id, int flow, boolean gapsAllowed, long sequence, Op
             case 4 -> Operation.PING;
             default -> Operation.INVALID;
         };
-    }
-
-    /** A number of at most 18 digits; -1 for anything else. */
-    private static long number(String text, int from, int to) {
-        if (to - from < 1 || to - from > 18) {
-            return -1;
-        }
-        long value = 0;
-        for (int i = from; i < to; i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
-                return -1;
-            }
-            value = value * 10 + digit;
-        }
-        return value;
     }
 
     /** Whether a batch can begin with this message. */

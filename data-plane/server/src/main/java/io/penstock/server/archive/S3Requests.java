@@ -1,6 +1,7 @@
 package io.penstock.server.archive;
 
 import io.penstock.awsrole.RoleKeys;
+import io.penstock.protocol.tls.KeyStores;
 import io.penstock.protocol.tls.ValidAuthorities;
 import io.penstock.server.config.ArchiveSettings;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -90,13 +90,8 @@ final class S3Requests {
 
     private static SSLSocketFactory trusting(List<X509Certificate> authorities) {
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate authority : authorities) {
-                store.setCertificateEntry("ca-" + store.size(), authority);
-            }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
+            trust.init(KeyStores.trusting(authorities));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
             return context.getSocketFactory();

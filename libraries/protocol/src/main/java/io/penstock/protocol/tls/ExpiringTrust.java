@@ -59,12 +59,7 @@ final class ExpiringTrust extends X509ExtendedTrustManager {
         }
         if (!Arrays.equals(valid, trusted)) {
             try {
-                KeyStore store = KeyStore.getInstance("PKCS12");
-                store.load(null, null);
-                for (X509Certificate authority : valid) {
-                    store.setCertificateEntry("authority-" + store.size(), authority);
-                }
-                checks = runtimeChecks(store);
+                checks = runtimeChecks(KeyStores.trusting(Arrays.asList(valid)));
                 trusted = valid;
             } catch (GeneralSecurityException | IOException e) {
                 throw new CertificateException("the authorities cannot be used", e);

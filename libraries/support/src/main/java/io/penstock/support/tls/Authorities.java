@@ -1,5 +1,6 @@
 package io.penstock.support.tls;
 
+import io.penstock.protocol.tls.KeyStores;
 import io.penstock.protocol.tls.ValidAuthorities;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -101,12 +102,7 @@ final class Authorities {
         if (withSystem) {
             trusted.addAll(List.of(managerOf(null).getAcceptedIssuers()));
         }
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        for (Certificate certificate : trusted) {
-            store.setCertificateEntry("authority-" + store.size(), certificate);
-        }
-        manager = managerOf(store);
+        manager = managerOf(KeyStores.trusting(trusted));
         content = now;
         firstEnd = end;
     }

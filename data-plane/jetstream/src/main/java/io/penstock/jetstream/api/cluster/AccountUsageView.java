@@ -1,9 +1,7 @@
 package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
@@ -12,10 +10,7 @@ import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
-import io.penstock.protocol.jetstream.ApiStats;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * An account's use of the whole cluster, as the API shows it.
@@ -25,28 +20,11 @@ import java.util.TreeMap;
 record AccountUsageView(AccountIndex streams, Map<Integer, NodeStatus.Usage> used) {
     ObjectNode show(HostedAccount account) {
         JetStreamLimits limits = account.limits();
-        boolean tiered = !limits.tiers().isEmpty();
-        ObjectNode node = JetStreamJson.tree(tiered ? totals(limits) : tier(0, Views.limits(limits)));
-        Views.addArchive(node, GroupUsage.weigh(used, 0).archived(), limits);
-        String domain = account.host().options().domain();
-        if (!domain.isEmpty()) {
-            node.put("domain", domain);
-        }
-        Account shared = account.context().shared();
-        node.set(
-                "api",
-                JetStreamJson.tree(new ApiStats(
-                        ServerIdentity.API_LEVEL,
-                        shared.apiTotal(),
-                        shared.apiErrors(),
-                        account.requests().waiting())));
-        if (tiered) {
-            ObjectNode tiers = node.putObject("tiers");
-            new TreeMap<>(limits.tiers())
-                    .forEach((name, own) ->
-                            tiers.set(name, JetStreamJson.tree(tier(replicas(name), Views.limits(own)))));
-        }
-        return node;
+        return Views.account(
+                account,
+                limits.tiers().isEmpty() ? tier(0, Views.limits(limits)) : totals(limits),
+                GroupUsage.weigh(used, 0).archived(),
+                (name, own) -> tier(replicas(name), own));
     }
 
     private static int replicas(String tier) {

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** Shows streams and accounts the way the API does. */
 public final class Views {
@@ -202,16 +203,38 @@ public final class Views {
 
     /** An account's usage and limits. */
     public static ObjectNode account(HostedAccount account) {
-        Account shared = account.context().shared();
-        Resources.Usage u = shared.usage();
+        Resources.Usage u = account.context().shared().usage();
         JetStreamLimits limits = account.limits();
-        boolean tiered = !limits.tiers().isEmpty();
-        ObjectNode node = JetStreamJson.tree(tier(u, tiered ? zero() : limits(limits)));
-        addArchive(node, u.archived(), limits);
+        return account(
+                account,
+                tier(u, limits.tiers().isEmpty() ? limits(limits) : zero()),
+                u.archived(),
+                (name, own) -> tier(name.equals("R1") ? u : new Resources.Usage(0, 0, 0, 0, 0, 0), own));
+    }
+
+    /**
+     * An account that has neither an archive nor a limit for one gets only nats-server's fields.
+     *
+     * @param tierOf gives the usage of a tier from its name and limits
+     */
+    public static ObjectNode account(
+            HostedAccount account,
+            AccountTier total,
+            long archived,
+            BiFunction<String, AccountLimits, AccountTier> tierOf) {
+        JetStreamLimits limits = account.limits();
+        ObjectNode node = JetStreamJson.tree(total);
+        if (archived > 0) {
+            node.put(ARCHIVED_BYTES, archived);
+        }
+        if (limits.archiveBytes() > 0) {
+            node.put("max_archived_bytes", limits.archiveBytes());
+        }
         String domain = account.host().options().domain();
         if (!domain.isEmpty()) {
             node.put("domain", domain);
         }
+        Account shared = account.context().shared();
         node.set(
                 "api",
                 JetStreamJson.tree(new ApiStats(
@@ -219,25 +242,12 @@ public final class Views {
                         shared.apiTotal(),
                         shared.apiErrors(),
                         account.requests().waiting())));
-        if (tiered) {
-            ObjectNode tiers = JetStreamJson.object();
-            new TreeMap<>(limits.tiers()).forEach((name, tierLimits) -> {
-                Resources.Usage used = name.equals("R1") ? u : new Resources.Usage(0, 0, 0, 0, 0, 0);
-                tiers.set(name, JetStreamJson.tree(tier(used, limits(tierLimits))));
-            });
-            node.set("tiers", tiers);
+        if (!limits.tiers().isEmpty()) {
+            ObjectNode tiers = node.putObject("tiers");
+            new TreeMap<>(limits.tiers())
+                    .forEach((name, own) -> tiers.set(name, JetStreamJson.tree(tierOf.apply(name, limits(own)))));
         }
         return node;
-    }
-
-    /** An account that has neither an archive nor a limit for one gets only nats-server's fields. */
-    public static void addArchive(ObjectNode accountInfo, long archived, JetStreamLimits limits) {
-        if (archived > 0) {
-            accountInfo.put(ARCHIVED_BYTES, archived);
-        }
-        if (limits.archiveBytes() > 0) {
-            accountInfo.put("max_archived_bytes", limits.archiveBytes());
-        }
     }
 
     private static AccountTier tier(Resources.Usage u, AccountLimits limits) {

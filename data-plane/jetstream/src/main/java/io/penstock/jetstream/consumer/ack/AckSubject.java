@@ -2,6 +2,7 @@ package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.protocol.text.Digits;
 
 /**
  * The subject an acknowledgement is published to: {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream
@@ -42,9 +43,9 @@ public record AckSubject(
         int deliveriesEnd = subject.indexOf('.', consumerEnd + 1);
         int streamSequenceEnd = subject.indexOf('.', deliveriesEnd + 1);
         int consumerSequenceEnd = subject.indexOf('.', streamSequenceEnd + 1);
-        long deliveries = number(subject, consumerEnd + 1, deliveriesEnd);
-        long streamSequence = number(subject, deliveriesEnd + 1, streamSequenceEnd);
-        long consumerSequence = number(subject, streamSequenceEnd + 1, consumerSequenceEnd);
+        long deliveries = Digits.parse(subject, consumerEnd + 1, deliveriesEnd);
+        long streamSequence = Digits.parse(subject, deliveriesEnd + 1, streamSequenceEnd);
+        long consumerSequence = Digits.parse(subject, streamSequenceEnd + 1, consumerSequenceEnd);
         if (deliveries < 0 || streamSequence <= 0 || consumerSequence <= 0) {
             return null;
         }
@@ -80,20 +81,5 @@ public record AckSubject(
         } catch (NumberFormatException e) {
             return false;
         }
-    }
-
-    private static long number(String text, int from, int to) {
-        if (to - from < 1 || to - from > 18) {
-            return -1;
-        }
-        long value = 0;
-        for (int i = from; i < to; i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
-                return -1;
-            }
-            value = value * 10 + digit;
-        }
-        return value;
     }
 }
