@@ -69,6 +69,7 @@
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <keycloak.version>26.7.3</keycloak.version>
+    <keycloak-client.version>26.0.12</keycloak-client.version>
     <lz4.version>1.17.1</lz4.version>
     <metrics-core.version>4.2.40</metrics-core.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -237,6 +238,11 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-lts8on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-lts8on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
