@@ -120,7 +120,7 @@ public final class TtlScan implements StreamFeature {
             return 0;
         }
         PublishHeaders headers = new PublishHeaders();
-        headers.parse(message.headers(), 0, message.headers().length, false);
+        headers.parse(message.headers(), 0, message.headers().length);
         if (headers.ttlNanos > 0 || headers.ttlNanos == PublishHeaders.TTL_NEVER) {
             found.varint(sequence).varint(message.timestampNanos()).varint(headers.ttlNanos + 1);
         }

@@ -10,8 +10,8 @@ import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.MessageBytes;
-import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.ExpiryIndex;
+import io.penstock.jetstream.state.olddata.OldCuts;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.Source;
@@ -21,13 +21,13 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
-import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The records with which a standby takes {@link Cut}s, and what its promotion does with them. A record that does not
@@ -43,26 +43,10 @@ public final class CutRecord {
     private static final int RECEIVER = 11;
     private static final int KEEP_CUT = 13;
     private static final int COMMIT_V3 = 14;
-
-    // These are only read. Nodes wrote them at cluster versions 12 to 15, which no release had.
-    private static final int MESSAGES = 3;
-    private static final int COMMIT = 5;
-    private static final int COMMIT_V2 = 8;
-    private static final int KEEP = 9;
-    private static final int KEEP_BOUNDED = 12;
-
     private static final int EPOCH = 15;
 
     /** Names the dormant mark that every replica knows {@link StateKind#UNCLAIMED}. */
     static final String KNOWS_UNCLAIMED = "knows unclaimed";
-
-    /** After {@link #KEEP_BOUNDED}, a promotion reads at most so many kept messages, and no further one beyond so many bytes. */
-    private static final int MAX_ADOPTED_MESSAGES = 4_096;
-
-    private static final long MAX_ADOPTED_BYTES = 8 << 20;
-
-    /** Names the dormant mark that these bounds apply. */
-    private static final String BOUNDED = "bounded";
 
     private CutRecord() {}
 
@@ -175,19 +159,17 @@ public final class CutRecord {
         ApplyResult result = ApplyResult.Status.DONE;
         switch (operation) {
             case STOP -> standby.stop(in.text());
-            case MESSAGES, MESSAGES_V2 -> result = stage(stream, operation == MESSAGES_V2, in);
-            case KEEP -> standby.keep(stream.store().state().lastSequence());
+            case OldCuts.MESSAGES, MESSAGES_V2 -> result = stage(stream, operation == MESSAGES_V2, in);
             case KEEP_CUT -> result = ApplyResult.Status.found(applyKeep(stream, in));
-            case KEEP_BOUNDED -> {
-                standby.keep(stream.store().state().lastSequence());
-                standby.putDormant(BOUNDED, new byte[] {1});
-            }
+            case OldCuts.KEEP, OldCuts.KEEP_BOUNDED ->
+                OldCuts.keep(standby, operation, stream.store().state().lastSequence());
             case PART -> result = ApplyResult.Status.found(addPart(stream, in));
-            case COMMIT, COMMIT_V2, COMMIT_V3 -> result = ApplyResult.Status.found(applyCommit(stream, operation, in));
+            case OldCuts.COMMIT, OldCuts.COMMIT_V2, COMMIT_V3 ->
+                result = ApplyResult.Status.found(applyCommit(stream, operation, in));
             case TRIM -> new CutRemovals(stream).trim(in.bool() ? now : 0);
             default -> throw new IllegalStateException("cut record of a newer version");
         }
-        if (operation == COMMIT || operation == COMMIT_V2 || operation == COMMIT_V3 || !counted) {
+        if (operation == OldCuts.COMMIT || operation == OldCuts.COMMIT_V2 || operation == COMMIT_V3 || !counted) {
             standby.count(stream.store());
         } else {
             standby.history().counted(stream.store());
@@ -299,7 +281,7 @@ public final class CutRecord {
             if (operation == COMMIT_V3) {
                 stream.features().standby().putDormant(KNOWS_UNCLAIMED, new byte[] {1});
             }
-            if (operation != COMMIT) {
+            if (operation != OldCuts.COMMIT) {
                 stream.features()
                         .standby()
                         .keep(stream.features().standby().cut().last());
@@ -335,12 +317,31 @@ public final class CutRecord {
         stream.listener().skipped(head.last());
     }
 
+    /** Follows a demotion, or an update or promotion of a standby. Returns the configuration that its messages obey. */
+    static StreamConfig reconfigured(StreamMachine stream, StreamConfig before) {
+        if (before.mirror() == null) {
+            DemotedState.apply(stream, before);
+        }
+        if (stream.config().mirror() != null) {
+            return before;
+        }
+        StreamConfig obeyed = stream.features().standby().takesCuts() ? promote(stream, before) : before;
+        Set<String> sources = stream.sources().keySet();
+        StreamState state = stream.store().state();
+        stream.features().positions().reconfigured(sources, sources, state.firstSequence());
+        long skipped = SkippedSequences.of(stream.config()).last();
+        if (skipped > state.lastSequence()) {
+            stream.store().skip(skipped, state.lastTimestampNanos());
+        }
+        return obeyed;
+    }
+
     /**
      * Gives a standby that has just been promoted the state of its last cut. Without a cut it has only messages.
      *
      * @return the configuration whose rules its messages obey
      */
-    static StreamConfig promote(StreamMachine stream, StreamConfig asStandby) {
+    private static StreamConfig promote(StreamMachine stream, StreamConfig asStandby) {
         StandbyState standby = stream.features().standby();
         StreamStore store = stream.store();
         StreamConfig obeyed = standby.config();
@@ -384,7 +385,14 @@ public final class CutRecord {
                 readTtlsLater(stream, standby.cut().last() + 1, kept);
             } else {
                 wake(stream, standby);
-                adopt(stream, standby.cut().last() + 1, kept);
+                long unread =
+                        OldCuts.lastUnread(standby, store, stream.archive().lastSequence(), kept);
+                readTtlsLater(stream, standby.cut().last() + 1, unread);
+                OldCuts.adopt(
+                        store,
+                        unread,
+                        stream.intake()::restored,
+                        stream.config().allowMsgSchedules() ? stream.features().schedules() : null);
             }
         }
         standby.promoted();
@@ -398,42 +406,6 @@ public final class CutRecord {
         }
     }
 
-    /** Reads the ids, TTLs and schedules of messages that were kept before cluster version 15. */
-    private static void adopt(StreamMachine stream, long from, long to) {
-        StreamStore store = stream.store();
-        long unread = Math.max(from - 1, Math.min(to, stream.archive().lastSequence()));
-        if (stream.features().standby().dormant(BOUNDED) != null) {
-            unread = beforeNewest(store, unread, to);
-        }
-        readTtlsLater(stream, from, unread);
-        for (long s = store.nextSequence(SubjectFilter.ALL, unread + 1);
-                s != 0;
-                s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
-            StoredMessage message = store.load(s);
-            long time = message.timestampNanos();
-            PublishHeaders headers = stream.intake().restored(s, time, message.headers(), time);
-            if (stream.config().allowMsgSchedules()) {
-                long replaced = s == 1 ? 0 : store.lastSequence(SubjectFilter.of(message.subject()), s - 1);
-                stream.features().schedules().follow(headers, s, time, replaced, 0);
-            }
-        }
-    }
-
-    /** The sequence behind which the messages are within the bounds of a promotion; at least {@code floor}. */
-    private static long beforeNewest(StreamStore store, long floor, long last) {
-        long before = last;
-        long bytes = 0;
-        for (int count = 0; before > floor && count < MAX_ADOPTED_MESSAGES && bytes < MAX_ADOPTED_BYTES; count++) {
-            long sequence = store.lastSequence(SubjectFilter.ALL, floor + 1, before);
-            if (sequence == 0) {
-                return floor;
-            }
-            bytes += store.storedSize(sequence);
-            before = sequence - 1;
-        }
-        return before;
-    }
-
     private static void dropAbove(StreamMachine stream, long sequence) {
         long last = stream.store().state().lastSequence();
         if (last > sequence) {
@@ -445,7 +417,7 @@ public final class CutRecord {
         FeatureState features = stream.features();
         features.positions().clear();
         for (StateKind kind : Cut.DORMANT) {
-            // A newer origin sends these kinds also to a cluster whose older nodes would ignore them.
+            // A cut of the first record types has these kinds too, but replicas of that time ignored them.
             boolean known = switch (kind) {
                 case DELETIONS, RECEIVERS -> standby.kept().isPresent();
                 case UNCLAIMED -> standby.dormant(KNOWS_UNCLAIMED) != null;

@@ -3,6 +3,7 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.cut.Removal;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.ExpiryIndex;
+import io.penstock.jetstream.state.olddata.LegacyHeaders;
 import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -10,7 +11,6 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
-import java.nio.charset.StandardCharsets;
 
 /** Removes messages at the end of their own lifetime or of the stream's {@code max_age}. */
 public final class MessageExpiry {
@@ -173,8 +173,6 @@ public final class MessageExpiry {
         if (message.loaded == null) {
             return store.isDeleteMarker(message.sequence);
         }
-        return legacy
-                ? new String(message.loaded.headers(), StandardCharsets.ISO_8859_1).contains("\nNats-Marker-Reason:")
-                : message.loaded.isDeleteMarker();
+        return legacy ? LegacyHeaders.isDeleteMarker(message.loaded.headers()) : message.loaded.isDeleteMarker();
     }
 }

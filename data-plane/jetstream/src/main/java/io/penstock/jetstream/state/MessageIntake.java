@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
+import io.penstock.jetstream.state.olddata.LegacyHeaders;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
@@ -49,7 +50,7 @@ final class MessageIntake {
      * @return the headers, valid until the next call
      */
     PublishHeaders restored(long sequence, long timestamp, byte[] block, long now) {
-        headers.parse(block, 0, block.length, false);
+        headers.parse(block, 0, block.length);
         stream.lastMessageId(headers.messageId == null ? "" : headers.messageId);
         if (headers.messageId != null && now - timestamp < stream.idWindow()) {
             dedupe.add(headers.messageId, sequence, timestamp);
@@ -78,7 +79,7 @@ final class MessageIntake {
         long sequence = store.state().lastSequence() + 1;
         String subject = transformed(publishedSubject, sequence);
         result.subject = subject;
-        headers.parse(bytes, headersOffset, headersLength, legacy);
+        readHeaders(bytes, headersOffset, headersLength, legacy);
         ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
         if (refused == null && isDuplicate(now, result)) {
             return;
@@ -106,7 +107,7 @@ final class MessageIntake {
         long sequence = mirrored > 0 ? mirrored : store.state().lastSequence() + 1;
         String subject = transformed(givenSubject, sequence);
         result.subject = subject;
-        headers.parse(bytes.array, bytes.headersOffset, bytes.headersLength, false);
+        headers.parse(bytes.array, bytes.headersOffset, bytes.headersLength);
         result.refuse(PublishChecks.sealedOrTooLarge(stream.config(), bytes.headersLength, bytes.payloadLength));
         if (result.error != null || (mirrored == 0 && isDuplicate(now, result))) {
             return;
@@ -135,7 +136,7 @@ final class MessageIntake {
         result.subject = subject;
         int headersLength = payloadOffset - headersOffset;
         int payloadLength = record.length - payloadOffset;
-        headers.parse(record, headersOffset, headersLength, false);
+        headers.parse(record, headersOffset, headersLength);
         ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
         result.duplicate = refused == null
                 && headers.messageId != null
@@ -227,7 +228,7 @@ final class MessageIntake {
             PublishResult result = new PublishResult();
             result.subject = subject;
             results.add(result);
-            headers.parse(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
+            readHeaders(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
             message.of(
                     batch.array(),
                     part.headersOffset(),
@@ -243,7 +244,7 @@ final class MessageIntake {
         }
         for (int i = 0; i < results.size(); i++) {
             message.of(checked.get(i));
-            headers.parse(message.array, message.headersOffset, message.headersLength, batch.legacy());
+            readHeaders(message.array, message.headersOffset, message.headersLength, batch.legacy());
             storeWanted(store.state().lastSequence() + 1, now, results.get(i).subject, results.get(i));
         }
         return new BatchResult(results.getLast().sequence, results, null);
@@ -262,6 +263,14 @@ final class MessageIntake {
     static int draw(long sequence, int bound) {
         long seed = sequence * 0x9E3779B97F4A7C15L;
         return (int) Long.remainderUnsigned(seed ^ (seed >>> 32), bound);
+    }
+
+    private void readHeaders(byte[] bytes, int offset, int length, boolean legacy) {
+        if (legacy) {
+            LegacyHeaders.parse(bytes, offset, length, headers);
+        } else {
+            headers.parse(bytes, offset, length);
+        }
     }
 
     /** Makes the message a copy without what only its receivers were to see. */

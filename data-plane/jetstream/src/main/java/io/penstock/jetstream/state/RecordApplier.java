@@ -9,9 +9,11 @@ import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.jetstream.state.olddata.FailoverRecord;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.state.resend.MoveArrival;
 import io.penstock.jetstream.state.resend.RecentPublishes;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -74,7 +76,7 @@ public final class RecordApplier {
             case MQTT -> mqtt(stream, now, MqttRecord.decode(in));
             case SOURCED -> SourcedRecord.apply(stream, now, in);
             case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
-            case FAILOVER -> FailoverRecord.apply(stream, now, in);
+            case FAILOVER -> copyWithoutCuts(stream, now, in);
             case CUT -> CutRecord.apply(stream, now, in);
             case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
             case STREAM_UPDATE -> update(stream, in);
@@ -131,6 +133,25 @@ public final class RecordApplier {
             }
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
         }
+    }
+
+    private static ApplyResult copyWithoutCuts(StreamMachine stream, long now, ByteReader in) {
+        if (!StreamRole.of(stream.config()).isStandby()
+                || stream.features().standby().takesCuts()) {
+            return Status.ABSENT;
+        }
+        stream.messages().touched();
+        var standby = new FailoverRecord.Standby(
+                stream.config(),
+                stream.store(),
+                stream.consumerTable(),
+                stream.features().positions(),
+                stream.listener()::consumerAdded,
+                stream.consumerRecords()::remove,
+                below -> stream.purge(SubjectFilter.ALL, below, 0),
+                sequence -> stream.remove(sequence, null, false));
+        FailoverRecord.apply(standby, now, in);
+        return Status.DONE;
     }
 
     private ApplyResult mqtt(StreamMachine stream, long now, MqttRecord record) {

@@ -11,7 +11,7 @@ package io.penstock.jetstream.state;
  * position in the entry, in nanoseconds.
  *
  * <p>A sliced {@code PURGE} ends with one more varint, the sequence where its search may begin. Nothing below it
- * matches any more, so a release that ignores it reaches the same state. A {@code TICK} without a limit, as 0.1.0 wrote
+ * matches any more. A {@code TICK} without a limit, as 0.1.0 wrote
  * it, removes up to 10,000 messages.
  */
 public enum RecordType {
@@ -64,8 +64,7 @@ public enum RecordType {
     /** As {@link #TICK}, but an expired purge of a key leaves no marker. For streams with delete markers. */
     TICK_V2(26),
     /**
-     * Another record, whose removal of messages may be left to {@link #CLEANUP} records. Body: its type, its body. Only for
-     * groups in which every replica knows both types.
+     * Another record, whose removal of messages may be left to {@link #CLEANUP} records. Body: its type, its body.
      */
     DEFERRED(27),
     /** Does one slice of a deferred removal, and forgets the message ids that have left the duplicate window. */
@@ -93,7 +92,7 @@ public enum RecordType {
     MQTT(43),
     /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. */
     IMPORT_PART(44),
-    /** What a failover mirror copies beside messages. Body: see {@link FailoverRecord}. */
+    /** What a standby without cuts copied beside messages. Only earlier releases write it. Body: see {@code FailoverRecord}. */
     FAILOVER(45),
     /** A step of a standby that takes cuts. Body: see {@link CutRecord}. */
     CUT(47);

@@ -16,7 +16,6 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.time.Instant;
 import java.util.List;
@@ -55,31 +54,6 @@ final class StreamConsumers {
         ConsumerRules.checkUpdate(stream.config(), table, existing, next, action);
         if (!next.equals(existing.config())) {
             configure(existing, next);
-        }
-    }
-
-    /** Creates or replaces the copy of a consumer. A consumer that a client made on the mirror stays as it is. */
-    void copy(ConsumerCopy copy, long now, int limit) {
-        ConsumerState existing = table.get(copy.name());
-        ConsumerState target;
-        if (existing == null) {
-            ConsumerRules.checkNew(stream.config(), table, copy.config(), ConsumerAction.CREATE, limit);
-            target = table.create(copy.name(), now, copy.config());
-        } else if (existing.origin() == null) {
-            throw JsError.CONSUMER_NAME_EXIST.raise();
-        } else {
-            target = existing.config().equals(copy.config()) ? existing : table.configure(existing, copy.config());
-        }
-        ConsumerState copied = table.edit(target, consumer -> {
-            consumer.origin(copy.origin());
-            // A memory stream applies its log again after a restart, without its messages.
-            if (copy.progress().deliveredStream() <= stream.store().state().lastSequence()) {
-                consumer.take(copy.progress());
-            }
-        });
-        stream.touched();
-        if (existing == null) {
-            stream.events().consumerAdded(copied);
         }
     }
 

@@ -122,7 +122,7 @@ public final class StreamMachine implements Checkpointed {
         Set<String> sourced = sources().keySet();
         configure(next);
         if (StreamRole.of(before).isStandby() || (before.mirror() == null && next.mirror() != null)) {
-            before = FailoverRecord.reconfigured(this, before);
+            before = CutRecord.reconfigured(this, before);
         } else {
             features()
                     .positions()
@@ -316,7 +316,7 @@ public final class StreamMachine implements Checkpointed {
     /** Takes no more changes, because of this version of the metadata. */
     void fence(long by) {
         if (phase() != Phase.IMPORTING) {
-            // The next group may run a release that cannot go on with a deferred removal.
+            // Every release finishes a deferred removal here, and replicas must stay alike.
             retention.finish();
             enter(placement.fenced(by));
         }

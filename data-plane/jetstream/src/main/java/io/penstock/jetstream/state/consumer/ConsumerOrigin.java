@@ -18,7 +18,7 @@ public record ConsumerOrigin(String streamName, String identity) {
         out.text(streamName).text(identity);
     }
 
-    static ConsumerOrigin read(ByteReader in) {
+    public static ConsumerOrigin read(ByteReader in) {
         return new ConsumerOrigin(in.text(), in.text());
     }
 }

@@ -52,7 +52,7 @@ public record DeadLetter(long number, long sequence, Reason reason, String detai
         out.varint(number).varint(sequence).u8(reason.ordinal()).text(detail);
     }
 
-    static DeadLetter read(ByteReader in) {
+    public static DeadLetter read(ByteReader in) {
         return new DeadLetter(in.varint(), in.varint(), Reason.values()[in.u8()], in.text());
     }
 }

@@ -119,7 +119,7 @@ public final class StandbyState implements OptionalState {
         return Collections.unmodifiableMap(missingConsumers);
     }
 
-    /** The last sequence that a promotion keeps. Only the records of cluster version 13 set it. */
+    /** The last sequence that a promotion keeps. */
     public OptionalLong kept() {
         return number(KEPT);
     }

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.state.header;
 
 /** The headers by which a publisher asks something of a stream. Their names match in exact case only. */
-enum HeaderField {
+public enum HeaderField {
     MESSAGE_ID("Nats-Msg-Id"),
     EXPECTED_STREAM("Nats-Expected-Stream"),
     EXPECTED_LAST_MESSAGE_ID("Nats-Expected-Last-Msg-Id"),
@@ -20,7 +20,7 @@ enum HeaderField {
 
     private static final HeaderField[] ALL = values();
 
-    final String header;
+    public final String header;
 
     /** This field in a set of fields that is kept as an int. */
     final int bit;
@@ -32,7 +32,7 @@ enum HeaderField {
     }
 
     /** The field that the line at {@code line} sets, or null. */
-    static HeaderField at(byte[] bytes, int line, int end) {
+    public static HeaderField at(byte[] bytes, int line, int end) {
         if (line < end && bytes[line] == 'N') {
             for (HeaderField field : ALL) {
                 if (Headers.names(bytes, line, end, field.header)) {

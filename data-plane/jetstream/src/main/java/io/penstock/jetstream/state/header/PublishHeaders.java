@@ -19,7 +19,7 @@ public final class PublishHeaders {
 
     private static final long SECOND = 1_000_000_000L;
 
-    /** Whether the block was read by the rules of {@link LegacyHeaders}. */
+    /** Whether the block was read by the rules of {@code LegacyHeaders}. */
     public boolean legacy;
 
     public String messageId;
@@ -54,7 +54,8 @@ public final class PublishHeaders {
     public int requestInfoStart;
     public int requestInfoEnd;
 
-    private void clear() {
+    public void clear() {
+        legacy = false;
         messageId = null;
         expectedStream = null;
         expectedLastMessageId = null;
@@ -75,13 +76,8 @@ public final class PublishHeaders {
     }
 
     /** Reads the header block at {@code offset}; length 0 reads as no headers. */
-    public void parse(byte[] bytes, int offset, int length, boolean byLegacyRules) {
+    public void parse(byte[] bytes, int offset, int length) {
         clear();
-        legacy = byLegacyRules;
-        if (legacy) {
-            LegacyHeaders.parse(bytes, offset, length, this);
-            return;
-        }
         int end = offset + length;
         int seen = 0;
         for (int line = Headers.lineEnd(bytes, offset, end) + 2; line < end; ) {

@@ -1,5 +1,7 @@
-package io.penstock.jetstream.state.header;
+package io.penstock.jetstream.state.olddata;
 
+import io.penstock.jetstream.state.header.HeaderField;
+import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import java.nio.charset.StandardCharsets;
@@ -8,13 +10,20 @@ import java.nio.charset.StandardCharsets;
  * Reads headers as the first release did. Publish checks run when a record is applied, so a log that release wrote must
  * be replayed by its rules, or a message it acknowledged could be refused. These rules must never change.
  */
-final class LegacyHeaders {
+public final class LegacyHeaders {
     private static final long SECOND = 1_000_000_000L;
 
     private LegacyHeaders() {}
 
-    /** Fills {@code into}, which is clear, from the header block. */
-    static void parse(byte[] bytes, int offset, int length, PublishHeaders into) {
+    /** Whether a stored message is a delete marker. An expired purge of a key is none, and so leaves one. */
+    public static boolean isDeleteMarker(byte[] headers) {
+        return new String(headers, StandardCharsets.ISO_8859_1).contains("\nNats-Marker-Reason:");
+    }
+
+    /** As {@link PublishHeaders#parse}. */
+    public static void parse(byte[] bytes, int offset, int length, PublishHeaders into) {
+        into.clear();
+        into.legacy = true;
         int end = offset + length;
         for (int line = nextLine(bytes, offset, end); line < end; ) {
             int next = nextLine(bytes, line, end);
